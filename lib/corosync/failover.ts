@@ -11,8 +11,9 @@ import {
 import type { Millis } from "../base/core.ts";
 import { table } from "../base/table.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
-import { heartbeatOf } from "./conf/device.ts";
+import { type DeviceConfig, heartbeatOf } from "./conf/device.ts";
 import { isSection, withEntries } from "./conf/edit.ts";
+import { NEW_CLUSTER_TIMERS } from "./conf/new-cluster.ts";
 import type { ConfNode } from "./conf/tree.ts";
 import { pingTimers, timersOf } from "./settings.ts";
 
@@ -31,7 +32,11 @@ const LEAST_RETRANSMIT_MS = 30;
  * links back. So a long consensus survives a longer pause than corosync's 1.2 tokens would.
  */
 const CONSENSUS_TOKENS = 2;
+/** From the token timeout of a new cluster on, the ratio is that of a new cluster. */
+const PATIENT_TOKENS = NEW_CLUSTER_TIMERS.consensus / NEW_CLUSTER_TIMERS.token;
 const STEP_MS = 10;
+/** The wait for a watchdog also covers a node whose timers are this much longer than those of the nodes that wait. */
+const GRADUAL_FACTOR = 1.4;
 
 /** Returns how long sbd or a watchdog needs, if the ring needs `lossMs` to exclude a node. */
 export type SelfFencingTime = (lossMs: Millis) => Millis;
@@ -80,64 +85,134 @@ export function survivedPauseMs(config: CorosyncConfig): Millis {
   return Math.max(0, tokenMs + consensusMs - holdMs - linkMs - 2 * joinMs - sendJoinMs);
 }
 
-/** Returns the configuration with the timers that follow from this token timeout. */
-function withToken(config: CorosyncConfig, token: Millis): CorosyncConfig {
+/** Returns the timeouts with which the quorum device fits a ring that needs `lossMs` to exclude a node. */
+export function deviceTimeouts(lossMs: Millis): Pick<DeviceConfig, "timeoutMs" | "syncTimeoutMs"> {
+  // The server then gives up on a silent node when the ring does.
+  const fittingMs = Math.floor(lossMs / 1.2);
+  const timeoutMs = Math.min(MOST_DEVICE_MS, Math.max(LEAST_DEVICE_MS, fittingMs));
+  // The device decides only when the other side has its ring, too, which can take two attempts.
+  return { timeoutMs, syncTimeoutMs: 2 * Math.max(lossMs, timeoutMs) };
+}
+
+/** Returns them as entries of the section `device`. Timers that grow with the nodes get none, as a join would outdate them. */
+export function deviceEntries(config: CorosyncConfig): Readonly<Record<string, string>> {
+  if (config.totem.consensus === undefined || config.totem.token_coefficient !== 0) return {};
+  const { tokenMs, consensusMs } = timersOf(config);
+  const { timeoutMs, syncTimeoutMs } = deviceTimeouts(tokenMs + consensusMs);
+  return { timeout: `${timeoutMs}`, sync_timeout: `${syncTimeoutMs}` };
+}
+
+/** The two timers from which the others follow. */
+interface Waits {
+  readonly token: Millis;
+  readonly consensus: Millis;
+}
+
+/** Returns the configuration with the timers that follow from these. */
+function withWaits(config: CorosyncConfig, { token, consensus }: Waits): CorosyncConfig {
   const { quorum } = config;
-  const consensus = CONSENSUS_TOKENS * token;
   const derived = { hold: undefined, token_retransmit: undefined };
   const totem = { ...config.totem, ...derived, token, consensus, token_coefficient: 0 };
   if (quorum?.device === undefined) return { ...config, totem };
-  // The server then gives up on a silent node when the ring does.
-  const fittingMs = Math.floor((token + consensus) / 1.2);
-  const timeoutMs = Math.min(MOST_DEVICE_MS, Math.max(LEAST_DEVICE_MS, fittingMs));
-  // The device decides only when the other side has its ring, too, which can take two attempts.
-  const syncTimeoutMs = 2 * Math.max(token + consensus, timeoutMs);
-  const device = { ...quorum.device, timeoutMs, syncTimeoutMs };
+  const device = { ...quorum.device, ...deviceTimeouts(token + consensus) };
   return { ...config, totem, quorum: { ...quorum, device } };
 }
 
-export interface FailoverTimers {
-  /** The time that they keep: the wanted one, or the least one if that is longer. */
-  readonly failoverMs: Millis;
+/** Returns the next more patient timers. The row leads through those of a new cluster, so no time is worse than theirs. */
+function longer({ token, consensus }: Waits, keepsTwoTokens: boolean): Waits {
+  const tokens =
+    keepsTwoTokens || token < NEW_CLUSTER_TIMERS.token ? CONSENSUS_TOKENS : PATIENT_TOKENS;
+  return consensus < tokens * token
+    ? { token, consensus: consensus + STEP_MS }
+    : { token: token + STEP_MS, consensus: tokens * (token + STEP_MS) };
+}
+
+/** Returns the shortest token timeout that leaves room for the entries that no command changes. */
+export function leastTokenMs({ totem }: CorosyncConfig): Millis {
+  const { join, send_join, token_retransmits_before_loss_const: retransmits } = totem;
+  const ms = Math.max(2 * (join + send_join), LEAST_RETRANSMIT_MS * (retransmits + 1));
+  return STEP_MS * Math.ceil(ms / STEP_MS);
+}
+
+export interface ChosenTimers {
+  /** The time from which they were derived; undefined for those of a new cluster. */
+  readonly failoverMs: Millis | undefined;
   readonly config: CorosyncConfig;
   /** For one address. The manager adds the time of further ones. */
   readonly takeoverDelayMs: Millis;
 }
 
-/** Returns the most patient timers that keep a time. */
+export interface FailoverTimers extends ChosenTimers {
+  /** The time that they keep: the wanted one, or the least one if that is longer. */
+  readonly failoverMs: Millis;
+}
+
+/** Returns the timers of a new cluster. */
+export function defaultTimers(before: CorosyncConfig): ChosenTimers {
+  const config = withWaits(before, NEW_CLUSTER_TIMERS);
+  return { failoverMs: undefined, config, takeoverDelayMs: otherSideMs(timersOf(config)) };
+}
+
+/**
+ * Returns the most patient timers that keep a time.
+ * @param keepsTwoTokens `consensus` stays at two token timeouts, also for a long time
+ */
 export function failoverTimers(
   before: CorosyncConfig,
   wantedMs: Millis,
   selfFencing?: SelfFencingTime,
   addresses = 1,
+  keepsTwoTokens = false,
 ): FailoverTimers {
-  const timeWith = (token: Millis): Millis => {
-    const config = withToken(before, token);
+  const timeWith = (waits: Waits): Millis => {
+    const config = withWaits(before, waits);
     const timers = timersOf(config);
     const fencingMs = selfFencing?.(timers.tokenMs + timers.consensusMs) ?? 0;
     const stopsMs = otherSideMs(timers) + furtherStopsMs(addresses);
     return totalMs(failoverSteps(lossTimersOf(config), Math.max(stopsMs, fencingMs), addresses));
   };
-  const { join, send_join, token_retransmits_before_loss_const: retransmits } = before.totem;
-  let token = Math.max(
+  const token = Math.max(
     selfFencing ? LEAST_GUARDED_TOKEN_MS : LEAST_TOKEN_MS,
-    2 * (join + send_join),
-    LEAST_RETRANSMIT_MS * (retransmits + 1),
+    leastTokenMs(before),
   );
-  const failoverMs = Math.max(wantedMs, 100 * Math.ceil(timeWith(token) / 100));
-  while (timeWith(token + STEP_MS) <= failoverMs) token += STEP_MS;
-  const config = withToken(before, token);
+  let waits: Waits = { token, consensus: CONSENSUS_TOKENS * token };
+  const failoverMs = Math.max(wantedMs, 100 * Math.ceil(timeWith(waits) / 100));
+  while (timeWith(longer(waits, keepsTwoTokens)) <= failoverMs)
+    waits = longer(waits, keepsTwoTokens);
+  const config = withWaits(before, waits);
   return { failoverMs, config, takeoverDelayMs: otherSideMs(timersOf(config)) };
+}
+
+/** Returns the timers through which a cluster with watchdogs gets from the former ones to these, which come last. */
+export function gradualTimers(former: LossTimers, target: ChosenTimers): readonly ChosenTimers[] {
+  const timeOf = (timers: LossTimers): Millis =>
+    totalMs({ ...failoverSteps(timers, otherSideMs(timers)), deviceMs: 0 });
+  const [fromMs, toMs] = [timeOf(former), timeOf(lossTimersOf(target.config))];
+  const count = Math.ceil(Math.abs(Math.log(toMs / fromMs) / Math.log(GRADUAL_FACTOR)));
+  const steps = Array.from({ length: count - 1 }, (_, at) => {
+    const ms = Math.round(fromMs * (toMs / fromMs) ** ((at + 1) / count));
+    const step = failoverTimers(target.config, ms, undefined, 1, true);
+    // After an interruption, `quorate check` then advises the time that was wanted.
+    return { ...step, failoverMs: target.failoverMs ?? step.failoverMs };
+  });
+  return [...steps, target];
+}
+
+/** Returns whether `consensus` is longer than the two token timeouts that release 0.7.0 derives. */
+export function hasLongConsensus(config: CorosyncConfig): boolean {
+  const { tokenMs, consensusMs } = timersOf(config);
+  return consensusMs > CONSENSUS_TOKENS * tokenMs;
 }
 
 /** Returns the file with these timers, and without those that were set to fit the former ones. */
 export function withFailover(
   children: readonly ConfNode[],
-  { failoverMs, config: { totem, quorum } }: FailoverTimers,
+  { failoverMs, config }: ChosenTimers,
 ): readonly ConfNode[] {
+  const { totem, quorum } = config;
   const entries = table<Readonly<Record<string, string | undefined>>>({
     totem: {
-      failover: `${failoverMs}`,
+      failover: failoverMs?.toString(),
       token: `${totem.token}`,
       token_coefficient: "0",
       consensus: `${totem.consensus}`,
@@ -145,9 +220,7 @@ export function withFailover(
       hold: undefined,
     },
     interface: { knet_ping_interval: undefined, knet_ping_timeout: undefined },
-    device: quorum?.device
-      ? { timeout: `${quorum.device.timeoutMs}`, sync_timeout: `${quorum.device.syncTimeoutMs}` }
-      : {},
+    device: quorum?.device ? deviceEntries(config) : {},
   });
   const change = (node: ConfNode): ConfNode =>
     isSection(node)

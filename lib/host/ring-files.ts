@@ -3,6 +3,7 @@ import { inputs } from "../base/input-kinds.ts";
 import { type CmapClient, connectCmap, STATISTICS_MAP } from "../client/cmap.ts";
 import type { CorosyncConfig } from "../corosync/conf/config.ts";
 import { configKeys } from "../corosync/conf/keys.ts";
+import { hasNewClusterTimers } from "../corosync/conf/new-cluster.ts";
 import { readWhole } from "../runtime/disk.ts";
 import { readChangeNote } from "../runtime/ring-change-note.ts";
 import type { IpcTransport } from "../wire/ipc/transport.ts";
@@ -52,7 +53,7 @@ export async function keysNotInUse(
 export async function areNodesInUse(ipc: IpcTransport, config: CorosyncConfig): Promise<boolean> {
   const cmap = await connectCmap(ipc);
   const keys = await keysNotInUse(cmap, config).finally(() => cmap.close());
-  const hasDerivedTimers = config.totem.failover !== undefined;
+  const hasDerivedTimers = config.totem.failover !== undefined || hasNewClusterTimers(config.totem);
   return !keys.some((key) => OF_NODES.test(key) || (hasDerivedTimers && isTimerKey(key)));
 }
 

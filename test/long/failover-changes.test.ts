@@ -19,7 +19,7 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
   };
   const inUse = async (key: string) =>
     (await run(`corosync-cmapctl -g ${key}`, "server7")).split(" = ")[1]!.trim();
-  const delay = async () => (await run("crm_attribute -q -G -n takeover-delay")).trim();
+  const delay = async () => (await run("crm_attribute -q -G -n takeover-delay -d ''")).trim();
 
   beforeAll(() => {
     lab = Lab.open(`failover${process.pid}`, "--bare", "--autostart");
@@ -35,10 +35,18 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
     await run("corosync-qnetd", "server8");
   });
 
-  test("a cluster that has never used it keeps the defaults, and sees where its time goes", async () => {
+  test("a device of a new cluster gets timeouts that fit the ring's", async () => {
     await run("quorate qdevice server8");
-    expect(await run(`cat ${CONF}`)).not.toMatch(/token|timeout/);
+    expect(await inUse("quorum.device.timeout")).toBe("5000");
+    expect(await run("quorate failover")).toContain("within 8.6 s");
+  });
+
+  test("a file without timers keeps corosync's defaults until it is asked", async () => {
+    await run(`sed -Ei '/token|consensus|timeout/d' ${CONF}`);
+    await run("crm corosync push && crm corosync reload");
     expect(await run("quorate failover")).toMatch(/within 16.4 s.* 5.40 s +the quorum device/s);
+    expect(await run("quorate failover default")).toContain("within 8.6 s");
+    expect(await inUse("runtime.config.totem.consensus")).toBe("4500");
   });
 
   test("a longer takeover-delay is not cut short unasked", async () => {
@@ -60,7 +68,8 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
     const before = await look();
     for (const [time, token, wait] of [
       ["3s", "530", "970ms"],
-      ["30s", "6980", "8648ms"],
+      ["30s", "5630", "7042ms"],
+      ["default", "1500", ""],
       ["3s", "530", "970ms"],
     ]) {
       await run(`quorate failover ${time} --force`);
@@ -93,7 +102,7 @@ describe.skipIf(skip !== undefined)("quorate failover", () => {
   test("an interrupted change leaves a wait that covers both timers", async () => {
     await interrupt(lab, "server6", "quorate failover 10s", `test -e ${NOTE}`);
     await settled(lab, lab.hosts);
-    expect(await delay()).toBe("13260ms");
+    expect(await delay()).toBe("14240ms");
     expect((await lab.sh("server6", "quorate check")).text).toContain("a failover can take");
     await run("quorate failover 3s");
   });

@@ -15,6 +15,8 @@ export interface SelfFencingGuard {
   readonly time: SelfFencingTime;
   /** The shortest timeout of a watchdog. */
   readonly resetMs: Millis;
+  /** A lost host resets itself only after its ring's timers have taken its quorum. */
+  readonly followsRing: boolean;
 }
 
 /** Returns how the cluster waits for the watchdogs of these nodes; undefined if it does not. */
@@ -30,7 +32,8 @@ export function watchdogGuard(
       ...promises.map((one) => (wanted === "twice" ? 2 * one.timeoutMs : wanted)),
       ...promises.map((one) => shortestWait(one, lossMs)),
     );
-  return { name: "the watchdog", time, resetMs: Math.min(...promises.map((one) => one.timeoutMs)) };
+  const resetMs = Math.min(...promises.map((one) => one.timeoutMs));
+  return { name: "the watchdog", time, resetMs, followsRing: true };
 }
 
 /**

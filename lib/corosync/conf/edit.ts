@@ -154,6 +154,7 @@ export function withoutDevice(children: readonly ConfNode[]): readonly ConfNode[
 
 /** Entries of the device's sections besides its address. */
 export interface DeviceEntries {
+  readonly timeouts?: Readonly<Record<string, string>>;
   readonly net?: Readonly<Record<string, string>>;
   readonly heuristics?: Readonly<Record<string, string>>;
 }
@@ -166,7 +167,7 @@ export interface DeviceEntries {
 export function withDevice(
   children: readonly ConfNode[],
   host: string,
-  { net = {}, heuristics = {} }: DeviceEntries = {},
+  { timeouts = {}, net = {}, heuristics = {} }: DeviceEntries = {},
 ): readonly ConfNode[] | string {
   const others = withoutDevice(children);
   const at = others.findLastIndex((c) => isSection(c) && c.name === "quorum");
@@ -176,6 +177,7 @@ export function withDevice(
     entry("model", "net"),
     // The last node that stands needs the votes of all the others, which is the default.
     ...(net["algorithm"] === "lms" ? [] : [entry("votes", "1")]),
+    ...Object.entries(timeouts).map(([key, value]) => entry(key, value)),
     withEntries(section("net", []), { host, algorithm: "ffsplit", ...net }),
     ...(Object.keys(heuristics).length === 0
       ? []

@@ -47,7 +47,7 @@ function aboutNodes(
     ...when(
       config === undefined,
       "ring",
-      `Without a corosync.conf, the ring has its default timers${quorum}.`,
+      `Without a corosync.conf, the ring has the timers of a new cluster${quorum}.`,
     ),
     ...when(
       cluster.device !== undefined,

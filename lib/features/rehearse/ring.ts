@@ -5,6 +5,7 @@ import { isIpv4 } from "../../base/ip-address.ts";
 import { attr, childrenOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CorosyncConfig, problemText, readConfig } from "../../corosync/conf/config.ts";
 import type { DeviceConfig } from "../../corosync/conf/device.ts";
+import { NEW_CLUSTER_TIMERS } from "../../corosync/conf/new-cluster.ts";
 import { printConf } from "../../corosync/conf/print.ts";
 import { type ConfNode, entryOf, sectionsOf } from "../../corosync/conf/tree.ts";
 import { timersOf } from "../../corosync/settings.ts";
@@ -108,16 +109,14 @@ export function simulatedConf(
   };
   // Their defaults depend on the form of the file and on the transport, so they are written out.
   const timers = config === undefined ? undefined : timersOf(config);
-  const times = timers && [
-    entry("token", timers.tokenMs),
-    entry("token_coefficient", 0),
-    entry("consensus", timers.consensusMs),
-  ];
+  const times = timers
+    ? { token: timers.tokenMs, token_coefficient: 0, consensus: timers.consensusMs }
+    : NEW_CLUSTER_TIMERS;
   return printConf([
     section("totem", [
       entry("version", 2),
       entry("transport", "udpu"),
-      ...(times ?? []),
+      ...Object.entries(times).map(([key, ms]) => entry(key, ms)),
       ...[
         "join",
         "merge",

@@ -5,21 +5,28 @@ import type { Millis } from "../../../base/core.ts";
 import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
+import { listText } from "../../../base/list-text.ts";
 import { table } from "../../../base/table.ts";
 import { intervalSetting, parseIntervalMs } from "../../../base/time/interval.ts";
+import { VERSION } from "../../../base/version.ts";
 import { type CommandArgs, printWarnings, requireRoot } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { currentCib } from "../../../client/cib-source.ts";
 import { connectCmap } from "../../../client/cmap.ts";
-import { configOf, readConf } from "../../../control/command/conf-file.ts";
+import { type ConfFile, configOf, readConf } from "../../../control/command/conf-file.ts";
 import { ringKnowledge } from "../../../control/command/ring-knowledge.ts";
 import type { SelfFencingGuard } from "../../../control/forecast/timing.ts";
 import { powerCutSteps } from "../../../control/forecast/timing.ts";
 import type { CorosyncConfig } from "../../../corosync/conf/config.ts";
 import { hasNodelist } from "../../../corosync/conf/nodes.ts";
 import {
+  type ChosenTimers,
+  defaultTimers,
   type FailoverTimers,
   failoverTimers,
+  gradualTimers,
+  hasLongConsensus,
+  leastTokenMs,
   survivedPauseMs,
   totalMs,
   withFailover,
@@ -27,16 +34,26 @@ import {
 import { timersOf } from "../../../corosync/settings.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import { isTimerKey, keysNotInUse } from "../../../host/ring-files.ts";
+import { isBefore08 } from "../../../pacemaker/manager/gates.ts";
 import { type Options, optionsOf } from "../../../pacemaker/manager/settings.ts";
 import { type AddressTurns, addressTurns } from "../../../pacemaker/status/takeover-delay.ts";
 import { acceptRisks } from "./change-risks.ts";
+import { currentProtocol } from "./cluster-facts.ts";
 import { changedConf } from "./node-changes.ts";
-import { makeChange, newChange, settledConf, surveyNodes } from "./ring-configuration.ts";
+import {
+  makeChange,
+  newChange,
+  type Survey,
+  settledConf,
+  surveyNodes,
+} from "./ring-configuration.ts";
 import { guardOf } from "./self-fencing.ts";
-import { crm } from "./services.ts";
+import { crm, deleteOption } from "./services.ts";
 
 /** A longer time is rather a number of milliseconds without its unit. */
 const LONGEST_MS = 600_000;
+/** Instead of a time: the timers of a new cluster. */
+const DEFAULT = "default";
 const UNITS_MS = table<Millis>({ ms: 1, s: 1000, m: 60_000, min: 60_000 });
 
 /** Unlike the times in the CIB, this one can have a fraction. @throws CrmError */
@@ -65,8 +82,9 @@ export function timersKeeping(
   ms: Millis,
   guard?: SelfFencingGuard,
   addresses = 1,
+  keepsTwoTokens = false,
 ): FailoverTimers {
-  const timers = failoverTimers(config, ms, guard?.time, addresses);
+  const timers = failoverTimers(config, ms, guard?.time, addresses, keepsTwoTokens);
   if (timers.failoverMs === ms) return timers;
   const limit = [
     guard?.name ?? (config.quorum?.device && "a quorum device"),
@@ -78,27 +96,60 @@ export function timersKeeping(
   throw new CrmError(text, Exit.invalidParameter);
 }
 
+/** Returns corosync.conf, once no other change is on its way. @throws CrmError if its nodes cannot be asked */
+async function listingConf(session: Session): Promise<ConfFile> {
+  const file = await settledConf(session);
+  if (hasNodelist(configOf(file).children)) return file;
+  throw new CrmError(`${file.path} has no nodelist; set totem.token there`, Exit.unimplemented);
+}
+
 /**
- * Gives all nodes the timers for a time. A node can be cut off while it still has the former ones,
+ * Says which nodes may run release 0.7.0; undefined if none does. With a long consensus, such a node can keep its
+ * services for too long after a pause.
+ */
+async function earlierNodes(session: Session, { names }: Survey): Promise<string | undefined> {
+  const programs = (await currentProtocol(session))?.programs;
+  const earlier = names.flatMap((name) => {
+    const version = programs?.get(name)?.version;
+    if (version === undefined) return `${name} does not report its version`;
+    return isBefore08(version) ? `${name} runs ${version}` : [];
+  });
+  return earlier.length > 0 ? listText(earlier) : undefined;
+}
+
+/** Gives all nodes these timers. Returns the nodes as they are then. @throws CrmError unless all of them use the timers */
+async function spread(
+  session: Session,
+  survey: Survey,
+  timers: ChosenTimers,
+  what: string,
+): Promise<Survey> {
+  const after = changedConf(survey.file, (children) => withFailover(children, timers));
+  await makeChange(session, newChange(survey, { what, after }));
+  // A change also ends without a node that has fallen silent.
+  const next = await surveyNodes(session, { ...survey.file, text: after });
+  const [problem] = next.risks;
+  if (problem !== undefined && !survey.risks.includes(problem)) throw new CrmError(problem);
+  return next;
+}
+
+/**
+ * Gives all nodes the timers, and sets takeover-delay. A node can be cut off while it still has the former ones,
  * so the wait for the other side is long enough for both until every node has confirmed the new.
  * @throws CrmError
  */
-export async function setFailover(session: Session, ms: Millis, force = false): Promise<void> {
-  const file = await settledConf(session);
-  const config = configOf(file);
-  if (!hasNodelist(config.children)) {
-    throw new CrmError(`${file.path} has no nodelist; set totem.token there`, Exit.unimplemented);
-  }
-  const [guard, turns] = [await guardOf(session), await currentTurns(session)];
-  // Only a group is a reason to refuse. The time that is printed counts other chains, too.
-  const fitting = failoverTimers(config, ms, guard?.time, turns.all);
-  const timers =
-    fitting.failoverMs === ms ? fitting : timersKeeping(config, ms, guard, turns.grouped);
-  const after = changedConf(file, (children) => withFailover(children, timers));
-  const survey = await surveyNodes(session, file);
+async function changeTimers(
+  session: Session,
+  first: Survey,
+  timers: ChosenTimers,
+  force: boolean,
+): Promise<void> {
+  const config = configOf(first.file);
+  // An error in the new file must show before anything is changed.
+  changedConf(first.file, (children) => withFailover(children, timers));
   const formerMs = await configuredDelayMs(session);
   const words = { refused: "the timers were not set", anyway: "sets them" };
-  printWarnings(session, acceptRisks(survey.risks, force, words));
+  printWarnings(session, acceptRisks(first.risks, force, words));
   if (formerMs > timers.takeoverDelayMs && formerMs !== otherSideMs(timersOf(config))) {
     const risk = `takeover-delay is cut from ${seconds(formerMs)} to ${seconds(timers.takeoverDelayMs)}, so a service that stops slowly could run twice`;
     // Once the command has been used, a long delay can be left from one that was interrupted.
@@ -110,24 +161,74 @@ export async function setFailover(session: Session, ms: Millis, force = false): 
 
   const wait = (delayMs: Millis): Promise<string> =>
     crm(session, "-F", "configure", "property", `takeover-delay=${intervalSetting(delayMs)}`);
-  const both = [(await ringKnowledge(session, [])).timers, timersOf(timers.config)];
+  const [guard, turns] = [await guardOf(session), await currentTurns(session)];
+  const inUse = (await ringKnowledge(session, [])).timers;
+  const both = [inUse, timersOf(timers.config)];
   const chainMs = furtherStopsMs(turns.all) - furtherStopsMs(turns.grouped);
   const meanwhileMs =
     Math.max(formerMs, ...both.map((one) => 2 * (one.tokenMs + one.consensusMs))) + chainMs;
-  const what = `quorate failover ${seconds(ms)}`;
-  session.progress?.("start", `Giving the timers to ${survey.names.join(", ")}`);
+  const what = `quorate failover ${timers.failoverMs === undefined ? DEFAULT : seconds(timers.failoverMs)}`;
+  session.progress?.("start", `Giving the timers to ${first.names.join(", ")}`);
   await wait(meanwhileMs);
   try {
-    await makeChange(session, newChange(survey, { what, after }));
-    // A change also ends without a node that has fallen silent.
-    const [problem] = (await surveyNodes(session, { ...file, text: after })).risks;
-    if (problem !== undefined && !survey.risks.includes(problem)) throw new CrmError(problem);
+    let survey = first;
+    for (const step of guard?.followsRing ? gradualTimers(inUse, timers) : [timers])
+      survey = await spread(session, survey, step, what);
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
     const text = `${error.message}\ntakeover-delay stays at ${seconds(meanwhileMs)}, which is safe, until "${what} --force" succeeds`;
     throw new CrmError(text, error.exit);
   }
-  await wait(timers.takeoverDelayMs);
+  if (timers.failoverMs === undefined) await deleteOption(session, "takeover-delay");
+  else await wait(timers.takeoverDelayMs);
+}
+
+/**
+ * Gives all nodes the timers for a time.
+ * @param keepsTwoTokens also if all nodes could have a longer consensus
+ * @throws CrmError
+ */
+export async function setFailover(
+  session: Session,
+  ms: Millis,
+  force = false,
+  keepsTwoTokens = false,
+): Promise<void> {
+  const file = await listingConf(session);
+  const config = configOf(file);
+  const [guard, turns] = [await guardOf(session), await currentTurns(session)];
+  const timersWith = (hasTwoTokens: boolean): FailoverTimers => {
+    // Only a group is a reason to refuse. The time that is printed counts other chains, too.
+    const fitting = failoverTimers(config, ms, guard?.time, turns.all, hasTwoTokens);
+    if (fitting.failoverMs === ms) return fitting;
+    return timersKeeping(config, ms, guard, turns.grouped, hasTwoTokens);
+  };
+  const best = timersWith(keepsTwoTokens);
+  const survey = await surveyNodes(session, file);
+  const earlier = hasLongConsensus(best.config) ? await earlierNodes(session, survey) : undefined;
+  await changeTimers(session, survey, earlier === undefined ? best : timersWith(true), force);
+  if (earlier === undefined) return;
+  const text = `${earlier}, so the timers survive a shorter pause than they could. Repeat this command when all nodes run ${VERSION}`;
+  printWarnings(session, `warning: ${text}\n`);
+}
+
+/** Gives all nodes the timers of a new cluster. @throws CrmError */
+async function setDefaultTimers(session: Session, force: boolean): Promise<void> {
+  const file = await listingConf(session);
+  const config = configOf(file);
+  const timers = defaultTimers(config);
+  const refused = "the timers were not set, and nothing was changed";
+  if (leastTokenMs(config) > timersOf(timers.config).tokenMs) {
+    const text = `${refused}: join, send_join or token_retransmits_before_loss_const in ${file.path} need a token timeout of at least ${leastTokenMs(config)} ms. Remove those entries, or name a time`;
+    throw new CrmError(text, Exit.invalidParameter);
+  }
+  const survey = await surveyNodes(session, file);
+  const earlier = await earlierNodes(session, survey);
+  if (earlier !== undefined) {
+    const text = `${refused}: ${earlier}, but the timers of a new cluster need ${VERSION} on all nodes. Finish the upgrade first; "quorate protocol" lists the versions`;
+    throw new CrmError(text, Exit.unsatisfied);
+  }
+  await changeTimers(session, survey, timers, force);
 }
 
 /** Lets the timers follow a quorum device that has come or gone. @throws CrmError */
@@ -142,10 +243,14 @@ export async function followFailover(session: Session): Promise<void> {
   }
   const [guard, { grouped }] = [await guardOf(session), await currentTurns(session)];
   const { failoverMs } = failoverTimers(config, wantedMs, guard?.time, grouped);
-  await setFailover(session, failoverMs, true);
+  // Another ratio would shorten takeover-delay, which nobody has asked for.
+  await setFailover(session, failoverMs, true, !hasLongConsensus(config));
   const text = `${seconds(wantedMs)} cannot be kept any more; a failover now takes up to ${seconds(failoverMs)}`;
   if (failoverMs > wantedMs) printWarnings(session, `warning: ${text}\n`);
 }
+
+const hasCorosyncDefaults = ({ totem, children }: CorosyncConfig): boolean =>
+  hasNodelist(children) && totem.token === undefined && totem.token_coefficient === undefined;
 
 async function failoverText(session: Session): Promise<string> {
   const config = configOf(await readConf(session));
@@ -181,7 +286,13 @@ async function failoverText(session: Session): Promise<string> {
       ms > 0 ? `${durationText(ms, "hundredths").padStart(9)}  ${text}` : [],
     ),
     "A service that needs a fence device also waits for that.",
-    `A host stays in the cluster if it pauses for up to ${tenths(pauseMs, Math.floor)}.\n`,
+    `A host stays in the cluster if it pauses for up to ${tenths(pauseMs, Math.floor)}.`,
+    ...(hasCorosyncDefaults(config)
+      ? [
+          `These timers grow with each node. "quorate failover ${DEFAULT}" sets those of a new cluster, which do not.`,
+        ]
+      : []),
+    "",
   ].join("\n");
 }
 
@@ -191,11 +302,12 @@ export async function failover(
   session: Session,
 ): Promise<ToolResult> {
   const [time, ...more] = args._;
-  if (more.length > 0) throw new CrmError("name one time, such as 3s", Exit.usage);
+  if (more.length > 0) throw new CrmError(`name one time, such as 3s, or "${DEFAULT}"`, Exit.usage);
   if (time !== undefined) {
-    const ms = parseFailover(time);
+    const ms = time === DEFAULT ? undefined : parseFailover(time);
     requireRoot(session);
-    await setFailover(session, ms, args.force);
+    if (ms === undefined) await setDefaultTimers(session, args.force);
+    else await setFailover(session, ms, args.force);
   }
   return { exit: Exit.ok, out: await failoverText(session) };
 }

@@ -20,6 +20,7 @@ import {
 } from "../../../corosync/conf/edit.ts";
 import { hasNodelist } from "../../../corosync/conf/nodes.ts";
 import { type ConfNode, parseConf } from "../../../corosync/conf/tree.ts";
+import { deviceEntries } from "../../../corosync/failover.ts";
 import type { JoinRequest } from "../invitation.ts";
 import { matchingAddresses } from "./networks.ts";
 
@@ -99,9 +100,9 @@ export function withQuorumDevice(
   host: string | undefined,
   entries?: DeviceEntries,
 ): string {
-  return changedVoters(file, (children) =>
-    host === undefined ? withoutDevice(children) : withDevice(children, host, entries),
-  );
+  if (host === undefined) return changedVoters(file, withoutDevice);
+  const timeouts = deviceEntries(configOf(file));
+  return changedVoters(file, (children) => withDevice(children, host, { ...entries, timeouts }));
 }
 
 /** Returns the file without a node. @throws CrmError */

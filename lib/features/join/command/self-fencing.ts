@@ -28,7 +28,8 @@ async function diskGuard(session: Session): Promise<SelfFencingGuard> {
     throw new CrmError(text, Exit.unavailable);
   }
   const time = (): Millis => 1000 * Math.max(...found.map(({ msgwait }) => msgwait));
-  return { name: "sbd", time, resetMs: 1000 * Math.min(...found.map(({ watchdog }) => watchdog)) };
+  const resetMs = 1000 * Math.min(...found.map(({ watchdog }) => watchdog));
+  return { name: "sbd", time, resetMs, followsRing: false };
 }
 
 /** @throws CrmError if the cluster relies on disks that cannot be read here */

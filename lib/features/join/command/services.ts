@@ -60,3 +60,10 @@ export async function crm(session: Session, ...words: readonly string[]): Promis
   if (exit === 0) return out;
   throw new CrmError(`crm ${words.join(" ")}: ${err.trim().replace(/^ERROR: /gm, "")}`);
 }
+
+/** Removes a cluster option, so that its default applies. @throws CrmError */
+export async function deleteOption(session: Session, name: string): Promise<void> {
+  const words = ["--type", "crm_config", "--name", name, "--delete"];
+  const { exit, err } = await runTool(session, "crm_attribute", words);
+  if (exit !== 0) throw new CrmError(`crm_attribute ${words.join(" ")}: ${err.trim()}`);
+}

@@ -1,6 +1,7 @@
 /** What `quorate failover` shows and sets (docs/reference/timers.md). */
 import { expect, test } from "bun:test";
 import { parseIntervalMs } from "../../../../../lib/base/time/interval.ts";
+import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import {
   failover,
   followFailover,
@@ -18,7 +19,9 @@ const ADDRESSES =
 function open(lines = "", conf = {}, names = "abc"): ScriptedHost {
   const host = new ScriptedHost(names, lines, confOf(names, conf));
   host.onChange = () =>
-    host.steps.push(`delay=${parseIntervalMs(optionsOf(host.doc, 0).text("takeover-delay"))}`);
+    host.steps.push(
+      `delay=${parseIntervalMs(optionsOf(host.doc, 0).text("takeover-delay") ?? "")}`,
+    );
   return host;
 }
 const run = (host: ScriptedHost, words: string[] = [], force = false) =>
@@ -102,7 +105,7 @@ test.each([
     "",
   ],
   ["3s", "2: 3s cannot be kept with the watchdog; the least time is 13.4s", GUARDED, ""],
-  ["3 s", "64: name one time, such as 3s", "", ""],
+  ["3 s", '64: name one time, such as 3s, or "default"', "", ""],
 ])("%s is refused even by force: %s", async (words, end, lines, quorum) => {
   const host = open(lines, { quorum });
   expect([await endOf(run(host, words.split(" "), true)), host.steps]).toEqual([end, []]);
@@ -198,4 +201,82 @@ test.each([
   const host = open(lines, { totem, quorum: DEVICE });
   await followFailover(host.session());
   expect([host.steps.includes("apply"), host.printed]).toEqual([isChanged, printed]);
+});
+
+const running = (...versions: string[]): string =>
+  versions
+    .map((version, at) => `transient ${"abc"[at]} '#quorate=program=${version}/x/9-9 level=9'`)
+    .join(";");
+const UPGRADED = running("0.8.0", "0.8.0", "0.8.0");
+const MIXED = running("0.8.0", "0.7.0", "0.8.0");
+const timersIn = (host: ScriptedHost): string =>
+  host.states.b.text
+    .match(/\b(failover|token|consensus|hold|\w*timeout)\w*: \d+/g)
+    .sort()
+    .join(", ");
+const NEW_TIMERS = "consensus: 4500, token: 1500, token_coefficient: 0";
+
+test.each([
+  ["corosync's defaults", "", ""],
+  ["derived timers", DERIVED, `${totem}\nhold: 90`],
+])(
+  "the default timers replace %s, and takeover-delay follows the ring again",
+  async (_, lines, totem) => {
+    const host = open(`${lines};${UPGRADED}`, { totem });
+    const { out } = await run(host, ["default"]);
+    expect(out).toMatch(/within 8.6 s:\n.*pauses for up to 4.5 s.\n$/s);
+    expect([timersIn(host), host.printed]).toEqual([NEW_TIMERS, ""]);
+    expect(host.steps.slice(0, 5).join(" ")).toBe("delay=12000 stage apply reload forget");
+    expect(writeXml(host.doc.root)).not.toContain("takeover-delay");
+  },
+);
+
+test("the default timers include those of a quorum device", async () => {
+  const host = open(UPGRADED, { quorum: DEVICE });
+  expect((await run(host, ["default"])).out).toContain("within 8.6 s");
+  expect(timersIn(host)).toContain("sync_timeout: 12000, timeout: 5000");
+});
+
+test.each([
+  [MIXED, "", /^113: .*b runs 0.7.0, but the timers of a new cluster need .* Finish the upgrade/],
+  [running("0.8.0", "0.8.0"), "", /^113: .*c does not report its version/],
+  [UPGRADED, "join: 1000", /^2: .*need a token timeout of at least 2000 ms/],
+])("the default timers are refused even by force: %#", async (lines, totem, end) => {
+  const host = open(lines, { totem });
+  expect(await endOf(run(host, ["default"], true))).toMatch(end);
+  expect(host.steps).toEqual([]);
+});
+
+test("the default timers cut no long takeover-delay unasked", async () => {
+  const host = open(`set takeover-delay=60s; ${UPGRADED}`);
+  expect(await endOf(run(host, ["default"]))).toContain("takeover-delay is cut from 60s to 2.125s");
+  expect(host.steps).toEqual([]);
+});
+
+test.each([
+  [UPGRADED, "consensus: 16890", /^$/],
+  [MIXED, "consensus: 13960", /^warning: b runs 0.7.0, so .* Repeat this command/],
+])(
+  "a long time gets a long consensus only without release 0.7.0: %#",
+  async (lines, entry, printed) => {
+    const host = open(lines);
+    await run(host, ["30s"]);
+    expect(timersIn(host)).toContain(entry);
+    expect(host.printed).toMatch(printed);
+  },
+);
+
+test("beside watchdogs, much longer timers become the default in steps", async () => {
+  const host = open(`${GUARDED}; ${UPGRADED}`, { totem: "token: 10000" });
+  await run(host, ["default"]);
+  expect(host.steps.filter((step) => step === "reload").length).toBeGreaterThan(1);
+  expect(timersIn(host)).toBe(NEW_TIMERS);
+});
+
+test.each([
+  ["", true],
+  ["token: 5000", false],
+])("with %j in the file, the output recommends the default timers: %p", async (totem, does) => {
+  const { out } = await run(open("", { totem }));
+  expect(out.includes('"quorate failover default"')).toBe(does);
 });

@@ -72,6 +72,15 @@ test.each([
   expect(host.printed.includes("the timers were changed by hand")).toBe(end === "ok");
 });
 
+test("it gets the timeouts that fit the timers of a new cluster", async () => {
+  using server = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
+  const totem = "token: 1500\ntoken_coefficient: 0\nconsensus: 4500";
+  const host = new ScriptedHost("ab", "", confOf("ab", { totem }));
+  host.voted = "ab";
+  await setQuorumDevice(host.session(), "127.0.0.1", false, { net: { port: `${server.port}` } });
+  expect(host.states.b.text).toMatch(/\btimeout: 5000\s+sync_timeout: 12000\n/);
+});
+
 test.each([
   ["is not installed", DEVICE, false, "5: there is no service corosync-qdevice on this host"],
   ["is neither installed nor wanted", "", false, "ok"],

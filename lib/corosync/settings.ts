@@ -240,11 +240,3 @@ export function effectiveKeys(options: CorosyncOptions): ReadonlyMap<string, Cma
   }
   return keys;
 }
-
-/** Returns the problem if nodes would give up on others that have not yet noticed the loss of the token. */
-export function shortConsensus(config: CorosyncConfig): string | undefined {
-  const { tokenMs, consensusMs } = timersOf(config);
-  return consensusMs > tokenMs
-    ? undefined
-    : `totem.consensus is ${consensusMs} ms, but the whole token timeout is ${tokenMs} ms`;
-}

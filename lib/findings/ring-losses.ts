@@ -26,7 +26,7 @@ function pauseFindings(hosts: Facts["hosts"]): readonly CheckFinding[] {
       id: "corosync-paused",
       subjects: [host],
       what: `corosync on ${host} was not scheduled for up to ${longest}; the token timeout is ${durationText(tokenMs, "exact")}`,
-      why: `That has happened ${timesText(pauses.length)} within a day, last ${durationText(pauses[0].agoMs, "age")} ago. The others take a node for lost if it pauses for longer than the timeout. Most likely its virtual machine was paused, as for a snapshot or on a busy hypervisor; otherwise the host was overloaded or swapping. If that cannot be avoided, raise the timeout.`,
+      why: `That has happened ${timesText(pauses.length)} within a day, last ${durationText(pauses[0].agoMs, "age")} ago. The others take a node for lost if it pauses for longer than "quorate failover" states. Most likely its virtual machine was paused, as for a snapshot or on a busy hypervisor; otherwise the host was overloaded or swapping. If that cannot be avoided, give that command a longer time.`,
       remedies: [{ on: host, ...inquiry("corosync-cmapctl", "-m", "stats", "stats.schedmiss") }],
     };
   });

@@ -2,7 +2,7 @@
 
 const totem = {
   about:
-    "The ring: how nodes reach each other, and how quickly they notice that one is lost. The timers depend on each other, so usually only `token` needs a change.",
+    "The ring: how nodes reach each other, and how quickly they notice that one is lost. The timers depend on each other, so `quorate failover` sets them together. If you raise `token` by hand, also raise `consensus`.",
   entries: {
     version: "The version of this file's format.",
     cluster_name:
@@ -65,7 +65,7 @@ const totem = {
     cancel_token_hold_on_retransmit:
       "Whether the token is passed on at once, even on an idle ring, while a node asks for lost messages.",
     consensus:
-      "How long the nodes can take to agree on a new ring, in milliseconds. By default, it is 1.2 times the whole token timeout; never set it lower than that.",
+      "How long the nodes can take to agree on a new ring, in milliseconds. By default, it is 1.2 times the whole token timeout; never set it lower than that. Unless the nodelist has exactly two nodes, the default also replaces a value that is not above the token timeout.",
     merge: "How often a ring looks for other rings, in milliseconds.",
     downcheck: "How often to check whether the network interface is up, in milliseconds.",
     fail_recv_const:

@@ -16,6 +16,19 @@ const defaults = lazy(() => valuesOf(totemEntries, []));
 /** Kernel clock ticks per second, from which the originals calculate the hold time. */
 const TICKS_PER_SECOND = 100;
 
+/** corosync's default for `consensus`. */
+export const usualConsensusMs = (tokenMs: number): number => Math.trunc(1.2 * tokenMs);
+
+/**
+ * Differs: the originals use any value. With one that is not above the token timeout, as after only `token` was raised,
+ * nodes that gather for another reason drop a host before it has missed the token: it is fenced for a short pause, or
+ * still runs the services that the others start. Two nodes have no third one that could give such a reason.
+ */
+function consensusMs(written: number | undefined, tokenMs: number, nodes: number): number {
+  const isSafe = written !== undefined && (written > tokenMs || nodes === 2);
+  return isSafe ? written : usualConsensusMs(tokenMs);
+}
+
 export function totemTimers(options: TimerOptions = {}): TotemTimers {
   const { nodes = 0, legacy = false, ...explicit } = options;
   const given = { ...defaults(), ...explicit };
@@ -31,7 +44,7 @@ export function totemTimers(options: TimerOptions = {}): TotemTimers {
     joinMs: given.join,
     sendJoinMs: given.send_join,
     cancelsHold: given.cancel_token_hold_on_retransmit,
-    consensusMs: given.consensus ?? Math.trunc(1.2 * tokenMs),
+    consensusMs: consensusMs(given.consensus, tokenMs, nodes),
     mergeMs: given.merge,
     downcheckMs: given.downcheck,
     failRecvConst: given.fail_recv_const,

@@ -30,6 +30,7 @@ import {
   ringAddress,
 } from "../../corosync/local-node.ts";
 import { ringIdPath } from "../../corosync/settings.ts";
+import { timerWarnings } from "../../corosync/timer-misfits.ts";
 import { inTime } from "../../runtime/clock.ts";
 import { readWhole } from "../../runtime/disk.ts";
 import { interfaceAddresses } from "../../runtime/ffi/interfaces.ts";
@@ -68,8 +69,8 @@ function readFiles(file: string, isInClearText?: boolean): LoadedConfiguration |
     (isInClearText ?? ranInClearText(written, filesIn)) ? keptInClearText(written) : written;
   const { encryption, keyfile } = config.totem;
   const note = encryptionNote(config, existsSync(keyfile));
-  if (note !== undefined)
-    lines.push(problemText(file, { line: 0, severity: "warning", text: note }));
+  for (const text of [...(note === undefined ? [] : [note]), ...timerWarnings(config)])
+    lines.push(problemText(file, { line: 0, severity: "warning", text }));
   if (encryption.keyFile !== undefined) {
     const key = readKey(encryption.keyFile, keyNeedOf(config, namesIn));
     if (typeof key === "string") return [...lines, key];

@@ -1,10 +1,21 @@
 /** Mistakes with the networks of public clouds. The fence agent tells in which one a cluster runs. */
+import { durationText } from "../../base/duration-text.ts";
 import { canonicalIp, isSameNetwork } from "../../base/ip-address.ts";
-import { timersOf } from "../../corosync/settings.ts";
+import { hasNodelist } from "../../corosync/conf/nodes.ts";
+import { survivedPauseMs } from "../../corosync/failover.ts";
 import { template } from "../finding.ts";
 import { addressesOfNodes, USUAL_NETMASK } from "./addresses.ts";
 import { isCloudAddress, isInterfaceAddress, runs, type ServiceTest } from "./agents.ts";
-import { about, adding, colocating, inEach, inRing, type Mistake } from "./mistake.ts";
+import {
+  about,
+  adding,
+  colocating,
+  EDITING_RING,
+  inCluster,
+  inEach,
+  inRing,
+  type Mistake,
+} from "./mistake.ts";
 import type { ConfiguredService } from "./service.ts";
 import type { ConfigSurvey } from "./survey.ts";
 
@@ -41,6 +52,9 @@ const CLOUDS: readonly Cloud[] = [
     fencingMs: 300_000,
   },
 ];
+
+/** Its timers survive a longer pause than those of all these guides. */
+const CLOUD_FAILOVER = "90s";
 
 export const cloudOfDevice = (one: ConfiguredService): Cloud | undefined =>
   CLOUDS.find(({ isDevice }) => isDevice(one));
@@ -128,15 +142,21 @@ export const cloudRingMistakes = [
   {
     id: "cloud-token-short",
     level: "notice",
-    when: "The token timeout is below that in the cloud's guides.",
-    why: "A cloud pauses machines for some seconds when it maintains their hosts. The others then take the node for lost, and fence it.",
-    find: inRing((ring, survey) => {
-      const [cloud, { tokenMs }] = [cloudOf(survey), timersOf(ring)];
-      return (
-        cloud !== undefined &&
-        tokenMs < cloud.tokenMs &&
-        `the token timeout is ${tokenMs} ms, but the guides for ${cloud.name} set totem.token to ${cloud.tokenMs}`
-      );
+    when: "The timers survive a shorter pause than the token timeout in the cloud's guides does.",
+    why: "A cloud pauses machines for some seconds when it maintains their hosts. The others then take the node for lost, and fence it. quorate failover sets all timers together. If you set totem.token by hand, also set totem.consensus to 1.2 times that.",
+    find: inCluster((survey) => {
+      const [cloud, { ring }] = [cloudOf(survey), survey];
+      if (cloud === undefined || ring === undefined) return undefined;
+      const guides = { token: cloud.tokenMs, token_coefficient: 0, consensus: undefined };
+      const hasMs = survivedPauseMs(ring);
+      const needsMs = survivedPauseMs({ ...ring, totem: { ...ring.totem, ...guides } });
+      if (hasMs >= needsMs) return undefined;
+      return [
+        `a node can pause for ${durationText(hasMs, "tenths")}, but the guides for ${cloud.name} set totem.token to ${cloud.tokenMs}, which allows ${durationText(needsMs, "tenths")}`,
+        hasNodelist(ring.children)
+          ? template({ words: ["quorate", "failover", CLOUD_FAILOVER] })
+          : EDITING_RING,
+      ];
     }),
   },
   {

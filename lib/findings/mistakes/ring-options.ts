@@ -5,9 +5,14 @@ import { intervalSetting } from "../../base/time/interval.ts";
 import { checkConf } from "../../corosync/conf/check.ts";
 import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { failoverSteps, lossTimersOf, totalMs } from "../../corosync/failover.ts";
-import { pingTimers, shortConsensus, timersOf } from "../../corosync/settings.ts";
+import { pingTimers, timersOf } from "../../corosync/settings.ts";
+import {
+  shortConsensus,
+  shortDeviceTimeouts,
+  type TimerMisfit,
+} from "../../corosync/timer-misfits.ts";
 import { oneAddressDelayMs } from "../../pacemaker/status/takeover-delay.ts";
-import { template } from "../finding.ts";
+import { crm, template } from "../finding.ts";
 import type { Mistake } from "./mistake.ts";
 import { EDITING_RING, inCluster, inRing } from "./mistake.ts";
 
@@ -41,13 +46,32 @@ function tunedLinks(ring: CorosyncConfig) {
   });
 }
 
+/** Returns a search for timers that do not fit the token timeout. */
+const inTimers =
+  (misfitOf: (ring: CorosyncConfig) => TimerMisfit | undefined): Mistake["find"] =>
+  ({ ring }) => {
+    const misfit = ring && misfitOf(ring);
+    if (misfit === undefined) return [];
+    const remedies = misfit.settings.map(([path, ms]) =>
+      template(crm("corosync", "set", path, `${ms}`)),
+    );
+    return [{ subjects: [], what: misfit.what, remedies }];
+  };
+
 export const ringOptionMistakes = [
   {
     id: "consensus-below-token",
     level: "warning",
-    when: "consensus is not longer than the token timeout, which grows with the number of nodes.",
-    why: "Nodes can give up on healthy ones that have not yet noticed a loss, and fence them. The token timeout grows with the number of nodes, and consensus follows it only if it is not set. Remove it from corosync.conf.",
-    find: inRing(shortConsensus),
+    when: "consensus is not longer than the whole token timeout, as after only token was raised.",
+    why: "Nodes can give up on healthy ones that have not yet noticed a loss, and fence them or start their services a second time. Unless there are exactly two nodes, this version uses 1.2 times the token timeout instead, but Quorate 0.7.0 and the original corosync do not. Set that value, or remove consensus so that it follows the token timeout.",
+    find: inTimers(shortConsensus),
+  },
+  {
+    id: "device-timeouts-short",
+    level: "notice",
+    when: "The timeouts of the quorum device were set for a quicker ring, as after only token was raised.",
+    why: "While one node is down, another loses the device's vote, and stops its services, if it pauses for longer than timeout. In a split, the side that will get the vote does so too if the other side needs longer than sync_timeout for its ring.",
+    find: inTimers(shortDeviceTimeouts),
   },
   {
     id: "expected-votes-too-few",

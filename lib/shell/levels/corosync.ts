@@ -6,7 +6,7 @@ import { printLike, valuesAt, withNode, withoutNode, withValue } from "../../cor
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
 import { failoverSteps, lossTimersOf, totalMs } from "../../corosync/failover.ts";
-import { shortConsensus } from "../../corosync/settings.ts";
+import { timerWarnings } from "../../corosync/timer-misfits.ts";
 import { nodeNames } from "../../crm/objects.ts";
 import type { HostAnswer, RingPart } from "../../crm/ports.ts";
 import { differingLines } from "./remote-commands.ts";
@@ -58,16 +58,15 @@ function checked(
  */
 function warnOfTimers(shell: Shell, next: CorosyncConfig | undefined, old?: CorosyncConfig): void {
   if (next === undefined) return;
+  const { failover } = next.totem;
+  const [known, warnings] = [old ? timerWarnings(old) : [], timerWarnings(next)];
+  if (failover === undefined) {
+    for (const warning of warnings) if (!known.includes(warning)) shell.warn(warning);
+    return;
+  }
   const [was, is] = [old && lossTimersOf(old), lossTimersOf(next)];
   if (was?.tokenMs === is.tokenMs && was.consensusMs === is.consensusMs) return;
-  const { failover } = next.totem;
-  const problem = shortConsensus(next);
-  if (failover === undefined) {
-    if (problem)
-      shell.warn(
-        `${problem}, so a healthy node can be fenced. Remove totem.consensus, or set it to 1.2 times the token timeout`,
-      );
-  } else if (old || problem || totalMs(failoverSteps(is, otherSideMs(is))) > failover) {
+  if (old || warnings.length > 0 || totalMs(failoverSteps(is, otherSideMs(is))) > failover) {
     shell.warn(
       'token, consensus and takeover-delay were chosen to fit each other. If only one changes, a healthy node can be fenced, or a service can run twice. To change them together, keep their old values and run "quorate failover TIME" instead',
     );
@@ -161,7 +160,7 @@ const set: Command = {
   min: 2,
   max: 2,
   help: `
-Changes the file on this host, for example: set totem.token 5000
+Changes the file on this host, for example: set totem.consensus 9000
 A value that corosync would reject is not written. Afterwards, ${NEXT_STEPS}.`,
   run: (shell, [path = "", value = ""]) => setValue(shell, path, value),
   complete: async (shell, words) => (words.length === 1 ? await completePaths(shell) : []),

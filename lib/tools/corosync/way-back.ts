@@ -9,6 +9,7 @@ import { readConfig } from "../../corosync/conf/config.ts";
 import { ranInClearText } from "../../corosync/conf/last-encryption.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
+import { timersOf } from "../../corosync/settings.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
@@ -117,10 +118,25 @@ function encryptionObstacles(text: string, file: string): readonly string[] {
   return [`${file}: encryption without secauth: ${remedy}`];
 }
 
+/** The release uses a consensus as it is written, also one that this version replaces as too short. */
+function timerObstacles(text: string, file: string): readonly string[] {
+  const { config } = readConfig(text, file);
+  if (config?.totem.consensus === undefined) return [];
+  const { consensusMs } = timersOf(config);
+  if (consensusMs === config.totem.consensus) return [];
+  const remedy = `crm corosync set totem.consensus ${consensusMs} && crm corosync push && crm corosync reload`;
+  return [`${file}: consensus not above the token timeout: ${remedy}`];
+}
+
 /** Returns the obstacles in a CIB and in this host's corosync.conf. */
 export async function obstacles(session: Session, root: XmlElement): Promise<readonly string[]> {
   const file = confPath(session.env);
   if (!session.exists(file)) return cibObstacles(root);
   const text = decodeText(await session.readFile(file, inputs.corosyncConf));
-  return [...cibObstacles(root), ...confObstacles(text, file), ...encryptionObstacles(text, file)];
+  return [
+    ...cibObstacles(root),
+    ...confObstacles(text, file),
+    ...encryptionObstacles(text, file),
+    ...timerObstacles(text, file),
+  ];
 }

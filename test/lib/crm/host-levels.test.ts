@@ -48,7 +48,7 @@ test.each([
   ["", /^(?!.*WARNING)/s],
   [
     "consensus: 3600",
-    /WARNING: totem.consensus is 3600 ms, but the whole token timeout is 10000 ms/,
+    /WARNING: totem.consensus is 3600 ms, but the whole token timeout is 10000 ms.*Set totem.consensus to 12000/,
   ],
   ["consensus: 6000\nfailover: 15000", /WARNING: .*run "quorate failover TIME" instead/],
 ])("a new token timeout is compared with the other timers: %j", async (others, said) => {

@@ -193,6 +193,17 @@ describe("timers", () => {
     expect(totemTimers({ nodes: 2 }).tokenRetransmitMs).toBe(714);
   });
 
+  test.each([
+    [3, 4500, 12_000],
+    [3, 10_000, 12_000],
+    [3, 10_001, 10_001],
+    [0, 4500, 12_000],
+    [2, 4500, 4500],
+  ])("with token 10000 and %d listed nodes, consensus %d counts as %d", (nodes, consensus, ms) => {
+    const timers = totemTimers({ nodes, consensus, token: 10_000, token_coefficient: 0 });
+    expect(timers.consensusMs).toBe(ms);
+  });
+
   test("are those of corosync 1.4 in the legacy form", () => {
     const timers = totemTimers({ legacy: true, nodes: 3 });
     expect([timers.tokenMs, timers.tokenRetransmitMs, timers.holdMs, timers.consensusMs]).toEqual([

@@ -77,3 +77,12 @@ test("a node that was lost during a change of its file stays in a ring with eith
   };
   expect([4n, 5n, 6n].map(exits)).toEqual([false, false, true]);
 });
+
+test("a file in which only the token was raised loads, with what to set", async () => {
+  await configurationOf("10.0.0.1", "10.0.0.2", "10.0.0.3");
+  const timers = "token: 10000\n token_coefficient: 0\n consensus: 4500\n version";
+  writeFileSync(file, readFileSync(file, "utf8").replace("version", timers));
+  expect((await loadConfiguration(file)).warnings.join()).toMatch(
+    /totem.consensus is 4500 ms.* uses 12000 ms instead.*Set totem.consensus to 12000/,
+  );
+});

@@ -15,9 +15,6 @@ import { SLOW_CONFIGURATION, SLOW_SERVICES } from "./slow.ts";
 /** Files in this folder of a host make its agents misbehave (Trace). */
 export const AGENT_FAULTS = "/run/chaos-faults";
 
-/** Generous, so that nothing is fenced only because the machine is busy. */
-const TOKEN_MS = 3000;
-
 const operations = "op start timeout=40s op stop timeout=40s op monitor interval=5s timeout=40s";
 const leading =
   "op promote timeout=40s op demote timeout=40s op start timeout=40s op stop timeout=40s " +
@@ -60,9 +57,7 @@ export async function openStage(name: string, hosts: number): Promise<Stage> {
     `ln -sf ${folder}/Trace ${agents}/Trace`,
     bootScript(lab.spec),
   ].join("\n");
-  const prepare =
-    `sed -i 's/^totem {/&\\n    token: ${TOKEN_MS}/' /etc/corosync/corosync.conf\n` +
-    `cat > ${BOOT_SCRIPT}; chmod 755 ${BOOT_SCRIPT}; ${BOOT_SCRIPT} > /var/log/boot.log 2>&1`;
+  const prepare = `cat > ${BOOT_SCRIPT}; chmod 755 ${BOOT_SCRIPT}; ${BOOT_SCRIPT} > /var/log/boot.log 2>&1`;
   await Promise.all(
     lab.hosts.map(async (host) => {
       const done = await lab.sh(host, prepare, `#!/bin/sh\n${boot}`);

@@ -25,7 +25,7 @@ const edit = (script: string) => `sed -i '${script}' ${CONF}`;
 const firewall = (hook: string, rule: string) =>
   `nft add table inet f; nft 'add chain inet f ${hook} { type filter hook ${hook} priority 0; }'; nft add rule inet f ${hook} ${rule}`;
 const DROP_IN = firewall("input", "udp dport 5405 drop");
-const LONG_TOKEN = edit("/^ *token:/d; s/^ *version: 2/&\\n token: 20000/");
+const LONG_TOKEN = edit("/^ *\\(token\\|consensus\\):/d; s/^ *version: 2/&\\n token: 20000/");
 const OTHER_KEY = "rm /etc/corosync/authkey; corosync-keygen";
 const KEEP = "cp -a /etc/corosync /root/corosync; cp /etc/hosts /root";
 const MEND = `${SIGNAL("CONT")}; service corosync stop; nft flush ruleset; ip address del 172.25.12.18/24 dev eth0
@@ -248,7 +248,7 @@ describe.skipIf(skip !== undefined)("with knet", () => {
       await allOnline(lab, "server6");
     }
     const paused =
-      /notice: corosync on server8 was not scheduled for up to 1\d s; the token timeout is 3.65 s\n.* twice/;
+      /notice: corosync on server8 was not scheduled for up to 1\d s; the token timeout is 1.5 s\n.* twice/;
     for (const host of ["server6", "server8"])
       await expectReport(lab, host, says(paused, /server8.* comes and goes/));
   });

@@ -24,10 +24,6 @@ table inet filter {
 }
 END`;
 
-/** Shortens the wait for a lost host. */
-export const SHORT_TOKEN =
-  "crm corosync set totem.token 2500 && crm corosync set totem.token_coefficient 0 && crm corosync reload";
-
 /** A service whose process ignores SIGTERM if /etc/stuck exists at its start. */
 const REPORTS = `cat > /etc/init.d/reports <<'END'
 #!/bin/sh
@@ -61,7 +57,7 @@ export async function openCluster(name: string): Promise<Lab> {
   for (const host of lab.hosts) {
     await lab.must(host, `${REPORTS}; ssh-keyscan server6 > .ssh/known_hosts`);
   }
-  await lab.must("server6", `quorate init --name web && ${SHORT_TOKEN}`);
+  await lab.must("server6", "quorate init --name web");
   for (const host of lab.hosts.slice(1)) await lab.must(host, await joinLine(lab, "server6"));
   await lab.must("server6", CONFIGURATION);
   return lab;

@@ -46,8 +46,8 @@ beforeAll(async () => {
   lab = Lab.open(`bu${process.pid}`, "3", "--form", "nodelist");
   const key = "mkdir -p /etc/pacemaker; printf %4000s secret > /etc/pacemaker/authkey";
   // A lost host is noticed sooner than with the default.
-  const token = "sed -i 's/^totem {/&\\ntoken: 1000/' /etc/corosync/corosync.conf";
-  const prepare = lab.hosts.map((host) => lab.must(host, `${key}; ${token}`));
+  const timers = "sed -i '/consensus:/d' /etc/corosync/corosync.conf";
+  const prepare = lab.hosts.map((host) => lab.must(host, `${key}; ${timers}`));
   await Promise.all([prepareContainers(lab), ...prepare]);
   await startNodes(lab);
   await allOnline(lab, "server6");

@@ -5,7 +5,7 @@ import { allOnline } from "../e2e/cluster.ts";
 import { Lab, OUTSIDE, whyNotAsRoot } from "../e2e/hosts.ts";
 import { passageOf } from "../e2e/manual.ts";
 import { unpackedPackages, whyNoPackages } from "../packages.ts";
-import { CLOSED_FIREWALL, SHORT_TOKEN } from "./broken-cluster.ts";
+import { CLOSED_FIREWALL } from "./broken-cluster.ts";
 import { joinLine, SLOW_MS } from "./changing-hosts.ts";
 import { followText } from "./pages.ts";
 
@@ -66,7 +66,7 @@ describe.skipIf(skip !== undefined).each(FIREWALLS)("$name", ({ name, packages, 
   afterAll(() => lab?.down());
 
   test("while it is closed, init works, and join names the port", async () => {
-    await run(`quorate init && ${SHORT_TOKEN}`);
+    await run("quorate init");
     const refusal = await lab.sh("server7", await joinLine(lab, "server6"));
     expect(refusal.stderr).toMatch(/TCP port 5405.*firewall/);
     expect((await lab.sh("server6", `quorate qdevice ${DEVICE}`)).stderr).toContain(

@@ -83,7 +83,8 @@ describe.skipIf(skip !== undefined)("the guide", () => {
 
   async function follow(example: Example, world: World): Promise<void> {
     await followExample(example, world, { translate });
-    if (example.command.startsWith("quorate init")) await lab.must(example.host ?? "", QUICK_TOKEN);
+    if (example.command.startsWith("quorate init"))
+      await lab.must(example.host ?? "", QUICK_TIMERS);
   }
 });
 
@@ -101,6 +102,6 @@ function translate(command: string): string {
     .replace("--lanplus", "--lanplus --cipher=3");
 }
 
-/** With the default timers, the test would wait eight seconds for each host that is turned off. */
-const QUICK_TOKEN =
-  "crm corosync set totem.token 1000 && crm corosync set totem.token_coefficient 0 && crm corosync reload";
+/** With the default timers, the test would wait six seconds for each host that is turned off. */
+const QUICK_TIMERS =
+  "crm corosync set totem.token 1000 && crm corosync set totem.consensus 1200 && crm corosync reload";

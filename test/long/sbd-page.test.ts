@@ -4,7 +4,6 @@ import { Lab, whyNotAsRoot } from "../e2e/hosts.ts";
 import { sectionOf } from "../e2e/manual.ts";
 import { whyNoLoopDevices, whyNoWatchdogs } from "../e2e/rights.ts";
 import { SharedDisk } from "../e2e/shared-disk.ts";
-import { SHORT_TOKEN } from "./broken-cluster.ts";
 import { joinLine, SLOW_MS } from "./changing-hosts.ts";
 import { followText } from "./pages.ts";
 import { NOTING_AGENT, noted } from "./ssh-hosts.ts";
@@ -32,7 +31,7 @@ test.skipIf(skip !== undefined)(
       for (const host of lab.hosts) {
         await lab.must(host, `${udev}; sed -i '1a ${udev}' /etc/rc.local; ${NOTING_AGENT}`);
       }
-      await lab.must("server6", `quorate init && ${SHORT_TOKEN}`);
+      await lab.must("server6", "quorate init");
       for (const host of lab.hosts.slice(1)) await lab.must(host, await joinLine(lab, "server6"));
       const first = pids();
       await followText(sectionOf("fencing", "Watchdogs and sbd"), world, {});

@@ -85,7 +85,7 @@ describe.skipIf(skip !== undefined)("settings of a host", () => {
 
   test("PCMK_node_start_state and COROSYNC_OPTIONS reach the daemons, and check names variables without effect", async () => {
     await run(
-      "sed 's/version: 2/&\\n token: 4321\\n knet_mtu: 1400/' /etc/corosync/corosync.conf > /tmp/other.conf",
+      "sed 's/token: .*/token: 4321\\n knet_mtu: 1400/' /etc/corosync/corosync.conf > /tmp/other.conf",
     );
     await run(`service corosync stop
       printf '%s\\n' PCMK_node_start_state=standby 'COROSYNC_OPTIONS="-c /tmp/other.conf"' PCMK_blackbox=yes > /etc/default/pacemaker

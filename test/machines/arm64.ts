@@ -62,7 +62,7 @@ async function setUpX86(lab: Lab, debianPackage: string): Promise<void> {
   // For emulated processors, as in cluster.ts.
   await lab.must(
     "server6",
-    `set -e; crm corosync set totem.token 20000
+    `set -e; crm corosync set totem.consensus 24000; crm corosync set totem.token 20000
 crm corosync set totem.seqno_unchanged_const 2; crm corosync reload`,
   );
   await lab.must("server7", join, LIMIT_MS);

@@ -61,7 +61,7 @@ async function setUp(site: Site): Promise<void> {
 printf '%s\\n' SBD_DEVICE=/dev/vdc SBD_WATCHDOG_DEV=/dev/watchdog > /etc/default/sbd`);
   const [command = "false"] = /quorate join \S+ \S+/.exec(await node1.must("quorate init")) ?? [];
   // For emulated processors, as in cluster.ts.
-  await node1.must(`crm corosync set totem.token 20000
+  await node1.must(`crm corosync set totem.consensus 24000; crm corosync set totem.token 20000
 crm corosync set totem.seqno_unchanged_const 2; crm corosync reload`);
   await node2.must(command);
   await allOnline(node1);

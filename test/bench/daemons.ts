@@ -59,10 +59,13 @@ export async function idleUsage(lab: Lab, seconds: number, names = DAEMONS): Pro
     const all = lab.hosts.map((host) => daemonUsage(lab, host, names));
     return (name: keyof Usage) => mean(all.map((usage) => usage[name]));
   };
+  const from = performance.now();
   const before = sample();
   await Bun.sleep(seconds * 1000);
+  // A sample of many hosts takes a while itself.
+  const passed = (performance.now() - from) / 1000;
   const after = sample();
-  const rate = (name: keyof Usage) => (after(name) - before(name)) / seconds;
+  const rate = (name: keyof Usage) => (after(name) - before(name)) / passed;
   return {
     cpuSeconds: rate("cpuSeconds"),
     withAgentsSeconds: rate("withAgentsSeconds"),

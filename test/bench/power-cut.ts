@@ -1,5 +1,6 @@
 /** Prepares a power cut with fencing, and reads how long the power switch of the lab took. */
 
+import { NEW_CLUSTER_TIMERS } from "../../lib/corosync/conf/new-cluster.ts";
 import type { PowerAction } from "../../lib/features/lab/fence-agent.ts";
 import { VIRTUAL_ADDRESS } from "../../lib/features/lab/spec.ts";
 import { type Lab, until } from "../e2e/hosts.ts";
@@ -8,6 +9,8 @@ import { holder } from "./address.ts";
 /** In milliseconds. With corosync 3's default, both stacks would wait three times as long, whatever the manager does. */
 const TOKEN_MS = 1000;
 const LIMIT_MS = 60_000;
+
+export type Timers = Partial<Record<keyof typeof NEW_CLUSTER_TIMERS, number>>;
 
 /** Returns when the switch first did this with a host after `from`, in seconds since 1970, and how long it took. */
 export function switched(action: PowerAction, host: string, from: number, log: string) {
@@ -42,18 +45,19 @@ export async function besideController(lab: Lab): Promise<string> {
   return other;
 }
 
-/** Sets timers on all hosts, such as "token: 1000"; they survive a reboot. */
-async function setTimers(lab: Lab, ...timers: readonly string[]): Promise<void> {
-  const lines = timers.map((timer) => `\\n    ${timer}`).join("");
-  const line = `sed -i 's/^totem {/&${lines}/' /etc/corosync/corosync.conf`;
+/** Replaces the lab's timers in the files of all hosts. A timer that is not given gets corosync's default. */
+export async function writeTimers(lab: Lab, timers: Timers): Promise<void> {
+  const names = Object.keys(NEW_CLUSTER_TIMERS).join("|");
+  const lines = Object.entries(timers).map(([name, value]) => `\\n    ${name}: ${value}`);
+  const line = `sed -Ei '/^ *(${names}):/d; s/^totem \\{/&${lines.join("")}/' /etc/corosync/corosync.conf`;
   await Promise.all(lab.hosts.map((host) => lab.must(host, line)));
-  await lab.must(lab.hosts[0]!, "corosync-cfgtool -R");
 }
 
 /** Configures the short token timeout, a fence device and the address. */
 export async function fenceAddress(lab: Lab): Promise<void> {
-  await setTimers(lab, `token: ${TOKEN_MS}`);
+  await writeTimers(lab, { token: TOKEN_MS });
   const first = lab.hosts[0]!;
+  await lab.must(first, "corosync-cfgtool -R");
   await lab.must(first, "crm configure rsc_defaults resource-stickiness=100");
   await lab.must(first, "crm configure primitive power stonith:fence_lab");
   await lab.must(

@@ -28,44 +28,64 @@ export function markerXml(id: string, monitorS: number | undefined, startS = 0):
 }
 
 export class MarkerCluster {
+  /** The deadline of each command and wait. */
+  limitMs = LIMIT_MS;
+
   private constructor(
     readonly lab: Lab,
     private readonly directory: string,
   ) {}
 
-  /** Starts a cluster without fencing, lets `work` use it, and removes it. @param more further words for `quorate lab up` */
-  static async use<T>(
+  /** Makes the hosts, lets `work` use them, and removes them. @param more further words for `quorate lab up` */
+  static async onHosts<T>(
     stack: Contender,
     hosts: number,
     work: (cluster: MarkerCluster) => Promise<T>,
     ...more: readonly string[]
   ): Promise<T> {
-    const ring = ["--form", "nodelist", "--transport", "knet", "--secauth", "--autostart"];
+    const ring = ["--form", "nodelist", "--transport", "knet", "--secauth"];
     const words = [String(hosts), "--usr", AGENTS, ...ring, ...more];
     return await inDirectory(async (directory) => {
       const lab = openLab(stack, `${stack}${process.pid}`, ...words, "--bind", directory);
-      const cluster = new MarkerCluster(lab, directory);
       try {
         await Promise.all(lab.hosts.map((host) => lab.must(host, `ln -s ${directory} ${MARKERS}`)));
-        await online(lab);
-        await cluster.run("crm_attribute --name stonith-enabled --update false");
-        // Each host sees the load of the whole machine, and would hold its operations back.
-        await cluster.run("crm_attribute --name load-threshold --update 10000%");
-        return await work(cluster);
+        return await work(new MarkerCluster(lab, directory));
       } finally {
         lab.down();
       }
     });
   }
 
-  /** Runs a command on the first host. */
+  /** Like `onHosts`, with a running cluster without fencing. */
+  static use<T>(
+    stack: Contender,
+    hosts: number,
+    work: (cluster: MarkerCluster) => Promise<T>,
+    ...more: readonly string[]
+  ): Promise<T> {
+    const prepared = async (cluster: MarkerCluster): Promise<T> => {
+      await online(cluster.lab);
+      await cluster.run("crm_attribute --name stonith-enabled --update false");
+      await cluster.ignoreLoad();
+      return await work(cluster);
+    };
+    return MarkerCluster.onHosts(stack, hosts, prepared, "--autostart", ...more);
+  }
+
+  /** Each host sees the load of the whole machine, and would hold its operations back. */
+  async ignoreLoad(): Promise<void> {
+    await this.run("crm_attribute --name load-threshold --update 10000%");
+  }
+
+  /** Runs a command on the first host that has power. */
   async run(line: string, stdin?: string): Promise<void> {
-    const { exit, text } = await this.lab.sh(this.lab.hosts[0]!, line, stdin, LIMIT_MS);
+    const host = this.lab.hosts.find((one) => this.lab.pidOf(one) !== undefined)!;
+    const { exit, text } = await this.lab.sh(host, line, stdin, this.limitMs);
     if (exit !== 0) throw new Error(`${this.lab.name}: ${line}\n${text}`);
   }
 
   async settle(): Promise<void> {
-    await this.run(`crm_resource --wait --timeout ${LIMIT_MS / 1000}s`);
+    await this.run(`crm_resource --wait --timeout ${this.limitMs / 1000}s`);
   }
 
   running(): readonly Instance[] {
@@ -77,7 +97,17 @@ export class MarkerCluster {
 
   /** Lets a resource fail. */
   end(id: string): void {
-    for (const { host } of this.running().filter((one) => one.id === id)) {
+    this.remove((one) => one.id === id);
+  }
+
+  /** Turns a host off. Its files would outlive it. */
+  async cutPower(host: string): Promise<void> {
+    await this.lab.power("off", host);
+    this.remove((one) => one.host === host);
+  }
+
+  private remove(isMeant: (instance: Instance) => boolean): void {
+    for (const { id, host } of this.running().filter(isMeant)) {
       rmSync(join(this.directory, `${id}@${host}`));
     }
   }
@@ -90,19 +120,19 @@ export class MarkerCluster {
   ): Promise<number> {
     const from = Date.now();
     await act();
-    await until(`${this.lab.name}: ${what}`, LIMIT_MS, async () =>
+    await until(`${this.lab.name}: ${what}`, this.limitMs, async () =>
       isDone(this.running()) ? true : undefined,
     );
     return (statSync(this.directory).mtimeMs - from) / 1000;
   }
 
-  /** Configures these resources at once, and returns the seconds until all of them run. */
-  startAll(resources: readonly string[]): Promise<number> {
+  /** Configures these resources at once, and returns the seconds until all of them run. @param count the files that they make */
+  startAll(resources: readonly string[], count = resources.length): Promise<number> {
     const xml = `<resources>${resources.join("")}</resources>`;
     return this.timed(
       "all resources run",
       () => this.run("cibadmin --replace --scope resources --xml-pipe", xml),
-      (running) => running.length === resources.length,
+      (running) => running.length === count,
     );
   }
 

@@ -2,8 +2,8 @@
  * Encodes the messages of our CPG group: one JSON header line, then a body (XML text or nothing). Decoded messages come from
  * other processes, so every field is checked, and bad input gives a Rejection instead of an exception.
  *
- * Long messages are compressed: the history of 2,000 resources takes a megabyte, of which a few percent are left, and every node sends
- * its own whenever the membership changes.
+ * Long messages are compressed: every node sends its statement and its history whenever the membership changes, and both grow with the
+ * cluster. The history of 2,000 resources takes a megabyte, of which a few percent are left.
  */
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import * as v from "valibot";
@@ -17,8 +17,8 @@ const schemasByKind = Map.groupBy(messageSchemas, ({ entries }): unknown => entr
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: false });
 const NEWLINE = 10;
-/** From this length on, messages are compressed. */
-const LONG_BYTES = 64 * 1024;
+/** From this length on, messages are compressed. Below it, that would hardly save a datagram. */
+const LONG_BYTES = 2 * 1024;
 /** First byte of compressed data; that of a header is a brace. */
 const COMPRESSED = 0x28;
 

@@ -13,6 +13,8 @@ export interface WriteOptions {
   readonly indent?: boolean;
   /** Number of levels by which everything is indented. */
   readonly level?: number;
+  /** On one line: returns the text of an element that the caller writes itself. */
+  readonly textOf?: (node: XmlElement) => string | undefined;
 }
 
 const SPECIAL_IN_ATTR = /[&<>"\u0000-\u001f\ufffe\uffff]/;
@@ -100,7 +102,7 @@ export function writeBlocks(
   take: (block: string) => void,
 ): void {
   const parts = new Blocks(take);
-  if (options.indent === false) writeOneLine(node, parts);
+  if (options.indent === false) writeOneLine(node, parts, options.textOf);
   else writeIndented(node, "  ".repeat(options.level ?? 0), parts);
   parts.flush();
 }
@@ -117,7 +119,13 @@ function cdata(text: string): string {
   return `<![CDATA[${text.replaceAll("]]>", "]]]]><![CDATA[>")}]]>`;
 }
 
-function writeOneLine(node: XmlElement, parts: Blocks): void {
+function writeOneLine(node: XmlElement, parts: Blocks, textOf: WriteOptions["textOf"]): void {
+  const given = textOf?.(node);
+  if (given !== undefined) {
+    parts.push(given);
+    parts.flush();
+    return;
+  }
   if (node.name === COMMENT) {
     parts.push("<!--", node.text ?? "", "-->");
     return;
@@ -132,7 +140,7 @@ function writeOneLine(node: XmlElement, parts: Blocks): void {
   }
   parts.push(openTag(node), ">");
   if (node.text !== undefined) parts.push(escapeText(node.text));
-  for (const child of node.children) writeOneLine(child, parts);
+  for (const child of node.children) writeOneLine(child, parts, textOf);
   parts.push("</", node.name, ">");
 }
 

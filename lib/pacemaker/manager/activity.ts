@@ -83,6 +83,7 @@ export function mayRun(owner: XmlElement, resource: string): boolean {
  * history, and could be gone again before it has probed. So are those with a shutdown lock.
  */
 export function withUnknownOf(before: XmlElement | undefined, lrm: XmlElement): XmlElement {
+  if (lrm === before) return lrm;
   const known = new Set(historiesIn(lrm).map(idOf));
   const locks = new Set(locksIn(before).map(idOf));
   const unknown = historiesIn(before).filter(

@@ -4,7 +4,7 @@
  */
 
 import { Exit } from "../../base/exit.ts";
-import { attr, child } from "../../base/xml/node.ts";
+import { attr, child, type XmlElement } from "../../base/xml/node.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { type CibDoc, versionText } from "../cib/document.ts";
 import { OUR_FEATURE_SET } from "../cib/schema.ts";
@@ -21,6 +21,7 @@ import {
   applyResult,
   withRootAttrs,
 } from "./cib/deliver.ts";
+import { isTextOf } from "./cib/digests.ts";
 import { isReplacing, withKnownNodes } from "./cib/pushed.ts";
 import type { Remotes } from "./connections/remotes.ts";
 import type { Context } from "./context.ts";
@@ -320,8 +321,18 @@ export class MessageHandler {
     this.context.multicast(message);
   }
 
+  /** Every member publishes its history in every round, and mostly the CIB has it already. */
+  private publishedHistory(node: NodeName, message: MessageOf<"publish">): XmlElement | undefined {
+    const state = nodeState(this.state.doc, node.id);
+    const known = state && child(state, "lrm");
+    const isKnown =
+      known !== undefined &&
+      this.context.shared.result([message, known], () => isTextOf(known, message.body));
+    return isKnown ? known : bodyOf(this.context, message, "a member's history");
+  }
+
   private applyPublish(nodeId: number, node: NodeName, message: MessageOf<"publish">): void {
-    const lrm = bodyOf(this.context, message, "a member's history");
+    const lrm = this.publishedHistory(node, message);
     if (lrm === undefined) return;
     const { featureSet } = message;
     this.state.change(message, [node.id, node.uname], (before) => {

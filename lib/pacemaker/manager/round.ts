@@ -8,8 +8,9 @@ import { limits } from "../../base/limits.ts";
 import { writeXml } from "../../base/xml/write.ts";
 import { type CibDoc, cibDoc } from "../cib/document.ts";
 import type { GroupMember } from "./api.ts";
+import { wholeDigest } from "./cib/digests.ts";
 import type { Durable, Rank } from "./cib/durable.ts";
-import { adoptedCib, adoptedPrivate, wholeDigest } from "./cib/join.ts";
+import { adoptedCib, adoptedPrivate } from "./cib/join.ts";
 import { withConfigurationOf } from "./cib/pushed.ts";
 import type { Context } from "./context.ts";
 import { Handover } from "./handover.ts";
@@ -146,10 +147,11 @@ export class Round {
     const { membership } = this;
     if (membership.phase !== "transferring" || message.label !== membership.label) return;
     if (!membership.senders.has(sender)) return;
-    const doc = this.context.shared.document(membership.statementOf(sender)!.digest, () => {
-      // The difference may be one that does not survive the transfer.
-      const isOurs = sender === this.context.config.nodeId && !membership.verdict!.diverged;
-      if (isOurs) return this.port.state.doc;
+    const { digest } = membership.statementOf(sender)!;
+    const doc = this.context.shared.document(digest, () => {
+      const own = this.port.state.doc;
+      // Among copies that have diverged, the difference may be one that does not survive the transfer.
+      if (wholeDigest(own) === digest && !membership.verdict!.diverged) return own;
       const options = { maxBytes: limits.memberMessageBytes, comments: true };
       const root = tryParse(message.body, "the donor's CIB", options);
       return root && cibDoc(root);

@@ -4,7 +4,7 @@
  * merge decides then.
  */
 import { versionText } from "../../../lib/pacemaker/cib/document.ts";
-import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
+import { wholeDigest } from "../../../lib/pacemaker/manager/cib/digests.ts";
 import type { Replica } from "../../../lib/pacemaker/manager/replica.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import type { World } from "../../../lib/simulator/world.ts";

@@ -5,7 +5,7 @@
 
 import { findById } from "../../../lib/base/xml/index.ts";
 import { attr } from "../../../lib/base/xml/node.ts";
-import { wholeDigest } from "../../../lib/pacemaker/manager/cib/join.ts";
+import { wholeDigest } from "../../../lib/pacemaker/manager/cib/digests.ts";
 import { schedulerInput } from "../../../lib/pacemaker/manager/controller/input.ts";
 import { planToRest } from "../../../lib/pacemaker/manager/controller/loops.ts";
 import { Settings } from "../../../lib/pacemaker/manager/settings.ts";

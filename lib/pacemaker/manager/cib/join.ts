@@ -1,6 +1,4 @@
-import { memoized } from "../../../base/memoized.ts";
 import { attr, child, withAttrs, withChild, type XmlElement } from "../../../base/xml/node.ts";
-import { writeBlocks } from "../../../base/xml/write.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import { emptyCib } from "../../cib/empty.ts";
 import type { Membership } from "../membership.ts";
@@ -16,15 +14,6 @@ import {
   withNodeState,
 } from "../status-section.ts";
 import { applyLoss } from "./deliver.ts";
-
-const digestOf = memoized((root: XmlElement): string => {
-  const md5 = new Bun.CryptoHasher("md5");
-  writeBlocks(root, { indent: false }, (block) => md5.update(block));
-  return md5.digest("hex");
-});
-
-/** Returns the MD5 digest of the whole document, including the status section. */
-export const wholeDigest = (doc: CibDoc): string => digestOf(doc.root);
 
 /** A member's own transient attributes, from its statement. */
 export interface OwnAttributes {

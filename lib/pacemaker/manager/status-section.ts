@@ -41,8 +41,12 @@ export function entriesIn(doc: CibDoc, section: string, name: string): readonly 
   return sectionOf(doc.root, section)?.children.filter((one) => one.name === name) ?? [];
 }
 
+/** Every step of the manager asks for these many times. */
+const statesIn = memoized((status: XmlElement) => childrenOf(status, "node_state"));
+
 export function nodeStates(doc: CibDoc): readonly XmlElement[] {
-  return entriesIn(doc, "status", "node_state");
+  const status = sectionOf(doc.root, "status");
+  return status === undefined ? [] : statesIn(status);
 }
 
 /** Returns the document in which a section has other elements, under the same version. */
@@ -121,7 +125,12 @@ function xmlId(text: string): string {
 
 /** Returns the transient attributes of a node by name. */
 export function transientAttributes(doc: CibDoc, id: string): ReadonlyMap<string, string> {
-  const sets = transientElement(doc, id);
+  return attributesIn(nodeState(doc, id));
+}
+
+/** Returns the transient attributes in a `node_state` by name. */
+export function attributesIn(state: XmlElement | undefined): ReadonlyMap<string, string> {
+  const sets = state && child(state, "transient_attributes");
   return sets === undefined ? new Map() : valuesOf(sets);
 }
 

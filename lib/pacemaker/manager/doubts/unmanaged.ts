@@ -27,17 +27,24 @@ import { hostOf } from "../remote/state.ts";
 import type { Configured } from "../settings.ts";
 import {
   asksToShutDown,
+  attributesIn,
   historyIn,
   type NodeName,
   nameIn,
   nodeState,
   nodeStates,
-  transientAttributes,
 } from "../status-section.ts";
 import type { Doubt } from "./doubt.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
+);
+
+const switchesIn = memoized((states: readonly XmlElement[]): readonly string[] =>
+  states.flatMap((state) => {
+    const value = attributesIn(state).get("maintenance");
+    return value === undefined ? [] : `${idOf(state)}=${value}`;
+  }),
 );
 
 /** The primitives by the ids of their histories. Fence devices and connections have no process that anybody could start. */
@@ -83,10 +90,7 @@ export class Unmanaged {
   update(): void {
     const { doc, settings, options } = this.context;
     const configuration = sectionOf(doc.root, "configuration") ?? doc.root;
-    const switches = nodeStates(doc).flatMap((state) => {
-      const value = transientAttributes(doc, idOf(state)).get("maintenance");
-      return value === undefined ? [] : `${idOf(state)}=${value}`;
-    });
+    const switches = switchesIn(nodeStates(doc));
     const isPossible = options.maintenanceMode || switches.length > 0 || mayUnmanage(configuration);
     if (!isPossible) {
       this.nodes = this.read = [];

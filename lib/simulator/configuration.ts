@@ -38,6 +38,8 @@ export interface WorldOptions {
   readonly failoverMs?: Millis;
   /** Of a ring with a nodelist; by default udpu. The world only names knet in corosync.conf: its packets are up to `installedCorosync`. */
   readonly transport?: "udpu" | "knet";
+  /** With knet, each node has a second link. */
+  readonly hasSecondLink?: boolean;
   /** By default "sim". */
   readonly clusterName?: string;
   /** An internal error that a daemon survives does not end the simulation. */
@@ -95,6 +97,7 @@ export function configurationText(
   const listed = nodes.flatMap((n) => [
     "  node {",
     `    ring0_addr: ${n.address}`,
+    ...(options.hasSecondLink === true ? [`    ring1_addr: 172.25.13.${n.id}`] : []),
     `    nodeid: ${n.id}`,
     `    name: ${n.name}`,
     "  }",

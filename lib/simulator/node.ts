@@ -7,6 +7,7 @@ import { Exit } from "../base/exit.ts";
 import type { CorosyncEffect, CorosyncEvent, CorosyncOptions } from "../corosync/api.ts";
 import { Corosync } from "../corosync/corosync.ts";
 import { STOP_OTHER } from "../corosync/supervisor.ts";
+import type { SendEffect } from "../corosync/totem/api.ts";
 import type { RemoteEffect } from "../pacemaker/manager/api/remote.ts";
 import type { WatchEffect } from "../pacemaker/manager/api/watching.ts";
 import type {
@@ -29,7 +30,8 @@ import { CLIENTS_PER_START, RingWire } from "./wiring.ts";
 export type ProcessName = "corosync" | "pacemakerd";
 
 export type NodeEffect =
-  | { readonly kind: "send"; readonly to: number | "all"; readonly data: Uint8Array }
+  /** `link` is that of knet, if `installedCorosync` has it. */
+  | (SendEffect & { readonly link?: number })
   | PersistEffect
   | {
       readonly kind: "set-timer";
@@ -296,7 +298,7 @@ export class SimulatedHost {
   private onCorosyncEffect(effect: CorosyncEffect): void {
     switch (effect.kind) {
       case "send":
-        this.out.push({ kind: "send", to: effect.to, data: effect.data });
+        this.out.push(effect);
         break;
       case "respond":
       case "send-event":

@@ -14,7 +14,7 @@ const INTERFACE_MTU = 1500;
 
 export class OverKnet extends Corosync {
   private readonly ownId: number;
-  private readonly knetLink: KnetLinkConfig;
+  private readonly knetLinks: readonly KnetLinkConfig[];
   private readonly knet: KnetTransport;
 
   constructor(options: CorosyncOptions) {
@@ -22,7 +22,7 @@ export class OverKnet extends Corosync {
     const { config, nodeId } = options;
     const links = linksOf(config, nodeId, config.nodes);
     this.ownId = nodeId;
-    this.knetLink = links[0];
+    this.knetLinks = links;
     this.knet = new KnetTransport({ nodeId, mode: "passive", links, room: (bytes) => bytes });
   }
 
@@ -31,9 +31,10 @@ export class OverKnet extends Corosync {
     if (event.kind === "timer" && event.name === "knet") return this.toKnet(now, event);
     if (event.kind !== "datagram") return this.toRing(now, event);
     // Datagrams that the ring sends to its own node bypass knet.
-    const from = this.knetLink.peers.get(decodeKnet(event.data)?.nodeId);
-    if (from === undefined) return this.toRing(now, event);
-    return this.toKnet(now, { kind: "packet", link: 0, from, data: event.data });
+    const { link, data } = event;
+    if (link === undefined) return this.toRing(now, event);
+    const from = this.knetLinks[link].peers.get(decodeKnet(data).nodeId);
+    return from === undefined ? [] : this.toKnet(now, { kind: "packet", link, from, data });
   }
 
   private toRing(now: Millis, event: CorosyncEvent): readonly CorosyncEffect[] {
@@ -49,7 +50,7 @@ export class OverKnet extends Corosync {
       if (effect.kind === "datagram") return this.toRing(now, effect);
       if (effect.kind !== "packet") return effect.kind === "link" ? [] : effect;
       const { nodeId, link, data, probeSize: size = 0 } = effect;
-      if (size <= INTERFACE_MTU) return { kind: "send", to: nodeId, data };
+      if (size <= INTERFACE_MTU) return { kind: "send", to: nodeId, data, link };
       return this.toKnet(now, { kind: "probe-refused", nodeId, link, size });
     });
   }

@@ -125,15 +125,29 @@ class Network {
 describe("links", () => {
   test("come up with the third pong and go down when there are no more pongs", () => {
     const network = new Network(2, 1, "passive");
-    network.run(240);
+    network.run(20);
     expect(network.links).toEqual([]);
-    network.run(300);
+    network.run(40);
     expect(network.links).toEqual(["1>2/0 up", "2>1/0 up"]);
     expect(network.nodes.get(1)?.reachable).toEqual([2]);
     network.dead.add(0);
     network.run(1000);
     expect(network.links.slice(2)).toEqual(["1>2/0 down", "2>1/0 down"]);
     expect(network.nodes.get(1)?.reachable).toEqual([]);
+  });
+
+  test.each([
+    [1, []],
+    [2, ["1>2/0 down", "2>1/0 down"]],
+  ])("only the last one outlasts two lost pings: %d links", (links, changes) => {
+    const network = new Network(2, links, "passive");
+    network.run(1000);
+    network.links.length = 0;
+    network.dead.add(0);
+    network.run(320);
+    network.dead.delete(0);
+    network.run(200);
+    expect(network.links).toEqual(changes);
   });
 });
 
@@ -393,7 +407,7 @@ describe("a new configuration at run time", () => {
     for (const network of betweenPings(slow)) {
       network.dead.add(0);
       network.reload(timers);
-      network.run(timers.pingTimeoutMs + 20);
+      network.run(timers.pingTimeoutMs + timers.pingIntervalMs / 2 + 40);
       expect(network.links).toEqual(["1>2/0 down", "2>1/0 down"]);
     }
   });
@@ -440,13 +454,17 @@ describe("a new configuration at run time", () => {
 });
 
 test.each([
-  ["", 520, 520],
+  ["", 300, 520],
   ["knet_ping_interval: 100", 200, 520],
-  ["knet_ping_timeout: 2000", 520, 2020],
+  ["knet_ping_timeout: 2000", 300, 2020],
   ["knet_pong_count: 5\nknet_ping_interval: 100\nknet_ping_timeout: 500", 500, 520],
 ])("the entries for pings decide when a link comes up and goes down: %s", (entry, upMs, downMs) => {
   const { totem } = configOf(LEGACY_CONF.replace("bindnetaddr", `${entry}\nbindnetaddr`));
-  const network = new Network(2, 1, "passive", pingTimers(totem.interfaces[0], 1000));
+  // Beside a link that works: the only link to a peer is pinged more often when it matters.
+  const network = new Network(2, 2, "passive", pingTimers(totem.interfaces[0], 1000));
+  network.dead.add(0);
+  network.run(1000);
+  network.dead.delete(0);
   const until = (state) => {
     const since = network.now;
     while (!network.links.includes(`1>2/0 ${state}`)) network.run(20);

@@ -96,7 +96,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   constructor(options: CorosyncOptions) {
     this.configuration = new ActiveConfiguration(options);
     const { config, nodeId } = options;
-    this.ring = ringOf(options);
+    this.ring = ringOf(options, (ids) => this.votes.wouldHaveQuorum(ids));
     this.sync = syncOf(() => this.votes.device.isAwaited);
     this.votes = new Votequorum(votesOf(options));
     this.voteServices = new VoteServices(this.votes, () => this.sync.running);
@@ -224,7 +224,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
 
   /** Watches for a ring that does not form. None is expected before the first interface is up or after this node has left. */
   private watchRing(): void {
-    const hasRing = this.ring.state === "operational" || !this.ring.isActive;
+    const hasRing = this.ring.isHeldTogether || !this.ring.isActive;
     this.out.push(...this.ringWatch.update(this.now, hasRing, this.ring));
   }
 
@@ -236,7 +236,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     } else if (name === LEAVE_TIMER) this.exit.leave();
     else if (name === RING_WATCH_TIMER) {
       this.out.push(...this.ringWatch.onTimeout());
-      this.onVotes({ kind: "no-ring" });
+      this.onVotes({ kind: "no-ring", ringId: this.cpg.activatedRingId });
     } else {
       this.onSupervisor({ kind: "timer", name });
       this.onCfg({ kind: "timer", name });

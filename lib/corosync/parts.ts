@@ -12,12 +12,13 @@ import { ringIdPath, timersOf } from "./settings.ts";
 import { ProcessStatistics } from "./statistics.ts";
 import { Supervisor, supervisedEnvironment } from "./supervisor.ts";
 import { SyncCore } from "./sync.ts";
+import type { TotemConfig } from "./totem/api.ts";
 import { TotemRing } from "./totem/ring.ts";
 
 /** Bytes of an MTU that the ring's two headers take. */
 const FRAME_OVERHEAD = 90;
 
-export function ringOf(options: CorosyncOptions): TotemRing {
+export function ringOf(options: CorosyncOptions, hasQuorum: TotemConfig["hasQuorum"]): TotemRing {
   const { config, nodeId, storedRingSeq } = options;
   return new TotemRing({
     nodeId,
@@ -25,6 +26,7 @@ export function ringOf(options: CorosyncOptions): TotemRing {
     ringIdPath: ringIdPath(config, nodeId),
     storedRingSeq,
     logForm: config.form,
+    hasQuorum,
     addressOf: options.addressOf,
     ...(options.decode && { decode: options.decode }),
   });

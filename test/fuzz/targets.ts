@@ -37,6 +37,7 @@ export function bareRing(): Target {
     ringIdPath: "ringid_7",
     storedRingSeq: 0,
     logForm: "legacy",
+    hasQuorum: (ids) => ids.length >= 2,
   });
   return {
     ring: insideOf(ring),

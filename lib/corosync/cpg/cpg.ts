@@ -66,6 +66,8 @@ export class Cpg {
   private readonly clients = new Map<number, Client>();
   private readonly iterations = new GroupIterations();
   private ringId: RingId = { rep: 0, seq: 0 };
+  /** The last ring that clients have been told of. */
+  activatedRingId: RingId = this.ringId;
   private members: readonly number[] = [];
   /** Nodes that have left since the last activation, including aborted rounds. */
   private readonly departed = new Set<number>();
@@ -147,6 +149,7 @@ export class Cpg {
 
   private onActivate(): void {
     this.synchronising = false;
+    this.activatedRingId = this.ringId;
     this.remove((p) => this.departed.has(p.nodeId), CpgReason.nodeDown);
     this.departed.clear();
     const added: Process[] = [];

@@ -65,8 +65,11 @@ export type VotequorumInput =
   | { readonly kind: "cancel-wait-for-all" }
   /** This node is leaving under allow_downscale: the others can expect fewer votes. */
   | { readonly kind: "announce-leave" }
-  /** The ring was lost and none has formed for too long: the state of the other nodes is unknown. */
-  | { readonly kind: "no-ring" }
+  /**
+   * The ring was lost and none has formed for too long: the state of the other nodes is unknown. Clients hear of it under `ringId`,
+   * the last ring that they know. With a later one, they would wait for the rest of its synchronisation.
+   */
+  | { readonly kind: "no-ring"; readonly ringId: RingId }
   /** A quorum device registers with this node. */
   | { readonly kind: "register-device"; readonly name: string }
   | { readonly kind: "device"; readonly input: DeviceInput }
@@ -147,6 +150,12 @@ export class Votequorum {
     return nodeId === 0 ? this.voters.self : this.voters.find(nodeId);
   }
 
+  /** Returns whether the votes of these nodes alone are a quorum. One that has not sent its votes yet counts with the usual one. */
+  wouldHaveQuorum(ids: readonly number[]): boolean {
+    const votes = ids.reduce((sum, id) => sum + (this.voters.find(id)?.votes ?? 1), 0);
+    return votes >= this.answer.quorum;
+  }
+
   step(now: Millis, event: VotequorumInput): readonly VotequorumEffect[] {
     this.device.now = now;
     this.out = [];
@@ -186,7 +195,7 @@ export class Votequorum {
         break;
       case "no-ring":
         this.hasRing = false;
-        this.giveUp();
+        this.giveUp(event.ringId);
         break;
       case "register-device":
         this.device.register(event.name);
@@ -304,12 +313,12 @@ export class Votequorum {
   }
 
   /** Reports loss of quorum to clients immediately; quorum returns only at the end of a synchronisation. */
-  private giveUp(): void {
+  private giveUp(ringId: RingId = this.memberships.ringId): void {
     const wasQuorate = this.quorate;
     this.isGivenUp = true;
     if (!wasQuorate) return;
     this.logQuorum(false);
-    this.out.push({ kind: "quorum", ...this.state });
+    this.out.push({ kind: "quorum", ...this.state, ringId });
   }
 
   private onActivate(): void {

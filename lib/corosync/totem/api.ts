@@ -48,6 +48,8 @@ export interface TotemConfig {
   readonly storedRingSeq: RingSeq;
   /** "legacy": the wording of corosync 1.4; "nodelist": that of 3.x. */
   readonly logForm: "legacy" | "nodelist";
+  /** Returns whether these nodes have quorum without any other vote. */
+  readonly hasQuorum: (nodeIds: readonly number[]) => boolean;
   /** Returns a node's address if the configuration names it; for log lines only. */
   readonly addressOf?: (nodeId: number) => string | undefined;
   /** Decodes datagrams; by default `decodeTotem`. In a simulation, all nodes share the result. */

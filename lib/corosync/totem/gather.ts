@@ -8,6 +8,7 @@ import { isLaterRing, isWithinReach, type RingSeq, ringSeqAfter } from "../../wi
 import type { CommitToken, Join } from "../../wire/totem.ts";
 import { ascending, isSubset, sameMembers, without } from "./membership.ts";
 import { type GatherReason, gatherReasons, type RingState } from "./ring-state.ts";
+import { isHeldTogether } from "./suspects.ts";
 
 const GOLDEN_RATIO = 1.618034;
 
@@ -17,6 +18,13 @@ export function enterGather(ring: RingState, reason: GatherReason): void {
   const [number, words] = gatherReasons[reason];
   ring.log("debug", `entering GATHER state from ${number}(${words}).`);
   const isBeginning = ring.state !== "gather";
+  if (isHeldTogether(ring)) ring.lostAt = ring.now;
+  if (ring.recoveryVisits > 0) ring.recoveryLostAt = ring.now;
+  ring.recoveryVisits = 0;
+  if (ring.failed.length > ring.failedCount) ring.failedAt = ring.now;
+  ring.failedCount = ring.failed.length;
+  ring.askedAt = ring.now;
+  ring.sameView.clear();
   ring.state = "gather";
   ring.heldToken = undefined;
   ring.mayBeHeld = false;
@@ -95,6 +103,10 @@ function predatesRing(ring: RingState, join: Join): boolean {
   return ring.now - ring.formedAt < ring.timers.joinMs;
 }
 
+export function hasOurView(ring: RingState, join: Join): boolean {
+  return sameMembers(join.proc, ring.proc) && sameMembers(join.failed, ring.failed);
+}
+
 /** Compares a join with our view and merges its news. */
 export function mergeJoin(ring: RingState, join: Join): JoinOutcome {
   const from = join.systemFrom;
@@ -102,7 +114,7 @@ export function mergeJoin(ring: RingState, join: Join): JoinOutcome {
   // Only for known nodes: forged node ids must not accumulate.
   const isKnown = ring.proc.includes(from);
   if (leaving && isKnown) ring.leftCleanly.add(from);
-  if (sameMembers(join.proc, ring.proc) && sameMembers(join.failed, ring.failed)) {
+  if (hasOurView(ring, join)) {
     // A node that asks whether we receive its messages has a ring and is not gathering: it would not accept the commit
     // token.
     if (!leaving && isKnown && !isProbe(join)) ring.agreed.set(from, join.ringSeq);
@@ -125,12 +137,13 @@ export function mergeJoin(ring: RingState, join: Join): JoinOutcome {
  * Returns the nodes that we consider failed because of this join.
  * Differs: two nodes that cannot reach each other fail each other. If the nodes that receive from both took different
  * sides, or none, no majority would remain. So they all side with the lower id, unless their ring is the majority: then
- * they believe its members, and let no other node fail one of them.
+ * they believe its members, and let no other node fail one of them. Nobody believes a node that has been missing itself.
  */
 function failedBy(ring: RingState, join: Join): readonly number[] {
   const { nodeId, members, proc } = ring;
   const from = join.systemFrom;
   if (join.failed.includes(nodeId)) return [from];
+  if (ring.latecomers.has(from)) return join.failed.filter((id) => id === from);
   const isMajority = 2 * members.length > proc.length;
   const isMember = members.includes(from);
   if (isMember && (isMajority || join.failed.includes(from))) return join.failed;
@@ -209,6 +222,7 @@ export function onConsensusTimer(ring: RingState): void {
   if (allAgreed(ring)) {
     // All agreed, but no commit token arrived: they must agree once more before the token timer expires.
     ring.agreed = ownAgreement(ring);
+    ring.askedAt = Number.POSITIVE_INFINITY;
     ring.setTimer("token", ring.timers.tokenMs);
     return;
   }

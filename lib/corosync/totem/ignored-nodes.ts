@@ -8,6 +8,7 @@
  * that lists all members, it receives from all of them and is admitted immediately. If such admissions have failed
  * repeatedly, it has to wait as well, but for less time: some member does not receive its messages, and will start to
  * gather as soon as it does.
+ * A node with a bad link (suspects.ts) answers all of that, and then holds up the ring again. So it always waits for the whole time.
  * Differs: the originals start again at every message of such a node.
  */
 import type { Millis } from "../../base/core.ts";
@@ -45,6 +46,8 @@ export class IgnoredNodes {
   /** When each node outside our ring last sent a message, in order of time. */
   private readonly lastMessageAt = new Map<number, Millis>();
   private readonly nodes = new Map<number, IgnoredNode>();
+  /** Nodes that were left out for a bad link: how often in a row, and when last. Unlike `nodes`, this outlasts their return. */
+  readonly badLinks = new Map<number, { readonly count: number; readonly at: Millis }>();
 
   /** Records a message from this node. */
   noteMessage(now: Millis, id: number): void {
@@ -129,6 +132,19 @@ export class IgnoredNodes {
     }
     dropOldest(this.nodes);
     return repeatedlyIgnored;
+  }
+
+  /** Records that the ring was just formed without this node because of its link. Returns for how long it is ignored. */
+  onBadLink(now: Millis, id: number, consensusMs: Millis): Millis {
+    const last = this.badLinks.get(id);
+    const isRecent = last !== undefined && now - last.at < 2 * LONGEST_WAIT * consensusMs;
+    const count = isRecent ? last.count + 1 : 1;
+    this.badLinks.set(id, { count, at: now });
+    dropOldest(this.badLinks);
+    const waitMs = wait(count - 1, LONGEST_WAIT) * consensusMs;
+    const [found, until] = [this.nodes.get(id), now + waitMs];
+    if (found) this.nodes.set(id, { ...found, ignoredUntil: until, admissibleFrom: until });
+    return waitMs;
   }
 }
 

@@ -71,6 +71,14 @@ export function unresponsiveLine(ring: RingState, id: number): string {
   );
 }
 
+/** Returns the warning about a node that was left out, because it held up the ring. */
+export function badLinkLine(ring: RingState, id: number, waitMs: number): string {
+  return (
+    `${nodeText(ring, id)} answers, but messages do not get through its link; continuing without it for ${Math.round(waitMs / 1000)} s. ` +
+    "The link may be too slow, or lose large packets."
+  );
+}
+
 /** Returns the warning that the token is late. */
 export function tokenWarningLine(ring: RingState): string {
   const waited = Math.trunc((ring.timers.tokenMs * ring.timers.tokenWarningPercent) / 100);

@@ -23,5 +23,6 @@ export function isStalled(ring: RingState, token: OrfToken): boolean {
     progress.at = now;
     return false;
   }
-  return now - progress.at > STALL_FACTOR * ring.timers.consensusMs;
+  const holdsUpAll = state === "operational" && synchronising && token.aru !== token.seq;
+  return now - progress.at > (holdsUpAll ? 1 : STALL_FACTOR) * ring.timers.consensusMs;
 }

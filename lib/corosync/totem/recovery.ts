@@ -14,7 +14,11 @@ import { isStalled } from "./progress.ts";
 import type { RingState, TokenDraft } from "./ring-state.ts";
 import { BEFORE_FIRST, isBefore, later, next } from "./sequence.ts";
 import { SORT_QUEUE_SLOTS } from "./sort-queue.ts";
+import { failSuspects, isHeldUp, noteSuspects } from "./suspects.ts";
 import { advanceAru, encodeDraft, isNewToken, processToken } from "./visit.ts";
+
+/** How long a rotation takes while the members only wait for a latecomer's time to end. */
+const IDLE_ROTATION_MS = 16;
 
 export function enterRecovery(ring: RingState, token: CommitToken): void {
   ring.log("debug", "entering RECOVERY state.");
@@ -24,6 +28,7 @@ export function enterRecovery(ring: RingState, token: CommitToken): void {
   const old = companions(token, ring.members, ring.oldRingId, highSeq);
   const { transitional, incomplete, low } = old;
   ring.transitional = transitional;
+  noteSuspects(ring, token);
   ring.recoveryQueue.clear();
   ring.recovered.clear();
   if (incomplete) queueOldMessages(ring, low, highSeq);
@@ -80,15 +85,20 @@ export function onCommitTokenInRecovery(ring: RingState, token: CommitToken): vo
 
 export function onTokenInRecovery(ring: RingState, token: OrfToken): void {
   if (!isNewToken(ring, token)) return;
-  if (isStalled(ring, token)) {
+  if (isStalled(ring, token) || isHeldUp(ring, token)) {
     onTokenTimerInRecovery(ring);
     return;
   }
+  ring.recoveryVisits++;
   const draft = processToken(ring, token);
   checkCompletion(ring, draft);
   ring.restartTokenTimer();
   if (ring.reachedRotations === 2) ring.enter.operational(ring);
-  ring.sendToken(encodeDraft(ring, draft));
+  const isIdle = ring.now < ring.installsFrom && draft.aru === draft.seq;
+  // A token that rotates at full speed without work would take a whole processor.
+  if (isIdle)
+    ring.sendTokenAfter(IDLE_ROTATION_MS / ring.newMembers.length, encodeDraft(ring, draft));
+  else ring.sendToken(encodeDraft(ring, draft));
 }
 
 /** Handles messages of the ring being formed: recovered ones, and new ones from members that are already operational. */
@@ -102,7 +112,7 @@ export function onMcastInRecovery(ring: RingState, message: Mcast, data: Uint8Ar
 }
 
 /** Returns the old ring's message inside a recovery message. */
-export function unwrap(message: Mcast): Mcast | undefined {
+function unwrap(message: Mcast): Mcast | undefined {
   if (message.encapsulated !== 1) return undefined;
   const inner = decodeTotem(message.payload);
   return inner?.kind === "mcast" ? inner : undefined;
@@ -112,22 +122,44 @@ export function unwrap(message: Mcast): Mcast | undefined {
 export function onJoinInRecovery(ring: RingState, join: Join): void {
   const isStale = isLaterRing(ring.ringId.seq, join.ringSeq);
   if (isStale || !ring.newMembers.includes(join.systemFrom)) return;
+  giveUpRecovery(ring);
   mergeJoin(ring, join);
-  restoreOldRing(ring);
   ring.enter.gather(ring, "joinRecovery");
 }
 
 export function onTokenTimerInRecovery(ring: RingState): void {
   ring.statistics.recovery_token_lost++;
-  restoreOldRing(ring);
+  giveUpRecovery(ring);
   ring.enter.gather(ring, "tokenLostRecovery");
 }
 
-/** Restores our state of the old ring. */
-export function restoreOldRing(ring: RingState): void {
+/** Moves the recovered messages up to this number into the old ring's queue; returns that ring's highest sequence number. */
+export function unwrapRecovered(ring: RingState, until: number): number {
+  let highSeq = ring.saved?.highSeq ?? 0;
+  for (let seq = 0; seq !== until; ) {
+    seq = next(seq);
+    const stored = ring.recovery.get(seq);
+    const inner = stored === undefined ? undefined : unwrap(stored.message);
+    if (stored === undefined || inner === undefined) continue;
+    if (!sameRing(inner.ringId, ring.oldRingId)) continue;
+    if (ring.regular.add({ message: inner, data: stored.message.payload })) {
+      highSeq = later(highSeq, inner.seq);
+    }
+  }
+  return highSeq;
+}
+
+/**
+ * Returns to our state of the old ring.
+ * Differs: the originals drop what has been recovered so far, so each attempt begins anew.
+ */
+export function giveUpRecovery(ring: RingState): void {
+  failSuspects(ring);
   if (ring.saved === undefined) return;
+  ring.highSeq = unwrapRecovered(ring, Math.min(ring.highSeq, SORT_QUEUE_SLOTS));
   ring.aru = ring.saved.aru;
-  ring.highSeq = ring.saved.highSeq;
+  advanceAru(ring, ring.regular);
+  ring.saved = { aru: ring.aru, highSeq: ring.highSeq };
 }
 
 function queueOldMessages(ring: RingState, low: number, highSeq: number): void {
@@ -142,7 +174,7 @@ function queueOldMessages(ring: RingState, low: number, highSeq: number): void {
 
 /** Checks whether recovery is complete. */
 function checkCompletion(ring: RingState, draft: TokenDraft): void {
-  const waiting = ring.recoveryQueue.length > 0;
+  const waiting = ring.recoveryQueue.length > 0 || ring.now < ring.installsFrom;
   if (waiting && draft.retransFlag === 0) {
     draft.retransFlag = 1;
     ring.retransFlagSet = true;

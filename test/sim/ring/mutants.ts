@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
     from: "ring.reachedRotations === 2",
     to: "ring.reachedRotations === 1",
     violation: /installs|delivered \[/,
-    seed: 170,
+    seed: 571,
   },
   {
     name: "a second commit overwrites what was saved of the old ring",
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
     file: "corosync/totem/visit.ts",
     from: "sameRing(token.ringId, ring.ringId) && isBefore(ring.tokenSeq, token.tokenSeq)",
     to: "sameRing(token.ringId, ring.ringId)",
-    violation: /place|twice|after number|comes back/,
+    violation: /place|twice|after number|comes back|no end after/,
     seed: 1,
   },
   {
@@ -57,8 +57,8 @@ export const mutants: readonly Mutant[] = [
     // A ring that makes no progress would be formed again, which would deliver the messages, too.
     also: {
       file: "corosync/totem/progress.ts",
-      from: "now - progress.at > STALL_FACTOR",
-      to: "-1 > STALL_FACTOR",
+      from: "now - progress.at > (",
+      to: "-1 > (",
     },
     violation: /not settled/,
     seed: 4,

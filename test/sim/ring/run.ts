@@ -58,13 +58,14 @@ export function bareEngines(
   timers: TotemTimers,
   logForm: "legacy" | "nodelist" = "nodelist",
 ): MakeEngine {
-  return (_world, node) =>
+  return (world, node) =>
     new BareEngine({
       nodeId: node.id,
       timers,
       ringIdPath: ringIdFile(node.id),
       storedRingSeq: storedSeq(node.disk.get(ringIdFile(node.id))),
       logForm,
+      hasQuorum: (ids) => 2 * ids.length > world.nodes.length,
     });
 }
 

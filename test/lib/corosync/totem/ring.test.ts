@@ -233,7 +233,7 @@ describe("token", () => {
     pair(bench);
     bench.post({ kind: "timer", name: "retransmit" });
     expect(bench.sent("orf-token")).toHaveLength(1);
-    expect(bench.timers.get("retransmit")).toBe(timers.tokenRetransmitMs);
+    expect(bench.timers.get("retransmit")).toBe(timers.joinMs / 2);
     bench.post({ kind: "timer", name: "token" });
     expect(bench.ring.state).toBe("gather");
     expect(bench.timers.has("token")).toBe(false);

@@ -1,0 +1,55 @@
+/**
+ * Leaves out a node that comes and goes while a ring forms (PROTOCOL.md "Bad links"). Each of its answers begins an attempt, and each
+ * failed attempt another wait of `consensus`. But the others keep their quorum only for one such wait and a token timeout
+ * (lib/corosync/ring-watch.ts). So its time counts from the loss of the ring, as its own watch does.
+ * Differs: the originals wait anew after each attempt.
+ */
+import { ascending, without } from "./membership.ts";
+import type { RingState } from "./ring-state.ts";
+import { isHeldTogether } from "./suspects.ts";
+
+/** A node is missing if it has been silent for this part of the token timeout, and has ignored so many joins. */
+const SILENT_PART = 2 / 3;
+const IGNORED_JOINS = 4;
+/** After another node has been left out, an attempt gets this part of the token timeout. */
+const ATTEMPT_PART = 1 / 3;
+
+/** Returns the nodes that this attempt is waiting for in vain. One that has agreed may be silent for a token timeout, in COMMIT. */
+function missingNodes(ring: RingState): readonly number[] {
+  const { now, timers, lostAt, ignoredNodes } = ring;
+  const silentSince = now - SILENT_PART * timers.tokenMs;
+  const hasAsked = now - ring.askedAt >= IGNORED_JOINS * timers.joinMs;
+  if (ring.state !== "gather" || !hasAsked || silentSince < lostAt) return [];
+  return without(ring.proc, ring.failed).filter(
+    (id) =>
+      id !== ring.nodeId &&
+      !ignoredNodes.hasSentSince(silentSince - (ring.sameView.has(id) ? timers.tokenMs : 0), id),
+  );
+}
+
+/** Returns whether the members of the old ring have quorum without these. If not, the bad link may be our own. */
+function canSpare(ring: RingState, ids: readonly number[]): boolean {
+  return ids.length > 0 && ring.config.hasQuorum(without(ring.members, [...ring.failed, ...ids]));
+}
+
+/** Notes that these nodes are missing now. */
+export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
+  if (canSpare(ring, ids)) for (const id of ids) ring.latecomers.add(id);
+}
+
+/** Notes the nodes that are missing, and considers those failed whose time is up. Returns true if there are any. */
+export function failLatecomers(ring: RingState): boolean {
+  const { now, timers, latecomers } = ring;
+  if (isHeldTogether(ring) || ring.suspects.has(ring.nodeId)) return false;
+  const missing = missingNodes(ring);
+  noteLatecomers(ring, missing);
+  if (now < ring.lostAt + timers.consensusMs) return false;
+  const hasHadAttempt = now - ring.failedAt >= ATTEMPT_PART * timers.tokenMs;
+  const late = hasHadAttempt ? without([...latecomers], ring.failed) : [];
+  const ids = missing.length > 0 ? missing : late;
+  if (!canSpare(ring, ids)) return false;
+  ring.failed = ascending([...ring.failed, ...ids]);
+  // A node that has had the token of a recovery twice counts its time anew. This node only knows whether it may have.
+  ring.installsFrom = (ring.recoveryVisits > 0 ? now : ring.recoveryLostAt) + timers.consensusMs;
+  return true;
+}

@@ -1,0 +1,113 @@
+/** One host with a bad link never stops the others, and no loss of packets doubles an address. FAILOVER=full tries more. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { TIMERS } from "../timers.ts";
+import {
+  burst,
+  idsOf,
+  impair,
+  isWhole,
+  logged,
+  open,
+  powerCut,
+  VIP,
+  watchMargin,
+  withoutQuorum,
+} from "./networks.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+const IS_FULL = process.env["FAILOVER"] === "full";
+const SEEDS = IS_FULL ? [1, 2, 3, 4, 5, 6] : [1];
+const both = (flaws) => ({ in: flaws, out: flaws });
+const SLOW = { bytesPerSecond: 32_000 };
+const SMALL = { largestBytes: 1000 };
+
+/** With the number of attributes of 100 kB that are then sent. */
+const LINKS = [
+  ["is slow", both(SLOW), 8],
+  ["loses large packets", both(SMALL), 1],
+  ["loses a fifth", both({ lossRate: 0.2 }), 0],
+  ["loses half", both({ lossRate: 0.5 }), 0],
+  ["loses packets in bursts", both({ lossRate: 0.3, burstMs: 1000 }), 0],
+  ...(IS_FULL
+    ? [
+        ["receives slowly", { in: SLOW }, 8],
+        ["sends slowly", { out: SLOW }, 8],
+        ["has a rate limit", both({ ...SLOW, bufferBytes: 16_000, isPoliced: true }), 8],
+        ["receives no large packets", { in: SMALL }, 1],
+        ["sends no large packets", { out: SMALL }, 1],
+        ["fails for seconds at a time", both({ lossRate: 0.5, burstMs: 3000 }), 0],
+        ["has a round trip of 1 s", both({ delayMs: 500 }), 1],
+      ]
+    : []),
+];
+
+function withBadHost(options, seed: number, flaws, attributes: number) {
+  const [bad, sender] = [seed, seed + (seed >> 2)].map((at) => `server${6 + (at % options.nodes)}`);
+  const stage = open(`${VIP}\nlocation home vip 100: ${bad}`, options, seed);
+  const [since, margin] = [stage.world.now, watchMargin(stage)];
+  impair(stage, [stage.node(bad).id], flaws);
+  burst(stage, sender, attributes);
+  stage.pass(60);
+  const stopped = withoutQuorum(stage, since).filter((name) => name !== bad);
+  return { stage, since, outcome: { seed, stopped, isDoubled: margin() < 0 } };
+}
+
+const clusters = (IS_FULL ? [3, 5] : [3]).flatMap((nodes) =>
+  ["knet", "udpu"].flatMap((transport) => ["new", "old"].map((age) => [nodes, transport, age])),
+);
+
+describe.each(clusters)("%d nodes on %s with %s timers", (nodes, transport, age) => {
+  test.each(LINKS)("the others keep their quorum if a link %s", (_, flaws, attributes) => {
+    for (const seed of SEEDS) {
+      const { outcome } = withBadHost(
+        { nodes, transport, ...TIMERS[age] },
+        seed,
+        flaws,
+        attributes,
+      );
+      expect(outcome).toEqual({ seed, stopped: [], isDoubled: false });
+    }
+  });
+});
+
+test("the others name a host that holds them up, and take it back when its link is well", () => {
+  const options = { nodes: 3, transport: "udpu", ...TIMERS.new };
+  const { stage, since } = withBadHost(options, 1, both(SMALL), 1);
+  const lines = logged(stage, since, /do not get through its link/);
+  expect(new Set(lines.map((line) => /(server\d).*Node (\d)/.exec(line).slice(1).join()))).toEqual(
+    new Set(["server6,7", "server8,7"]),
+  );
+  expect(stage.view("server6").membership.members).toEqual([6, 8]);
+  stage.world.network.heal();
+  stage.event(() => {});
+  expect(stage.until("all are members", () => isWhole(stage), 300)).toBeLessThan(150);
+});
+
+describe.each([
+  ["5 % loss and late timers", {}, 0.05, 0],
+  ["5 % loss with old timers", TIMERS.old, 0.05, 0],
+  ["5 % loss on udpu", { transport: "udpu" }, 0.05, 0],
+  ["5 % loss on two links", { hasSecondLink: true }, 0.05, 0],
+  ["a round trip of 100 ms", {}, 0, 50],
+])("%s", (_, options, lossRate, delayMs) => {
+  const cluster = { nodes: 5, ...TIMERS.new, ...options };
+  const spoil = ({ world }, ids): void => {
+    world.lateTimersMs = 20;
+    world.network.lossRate = lossRate;
+    if (delayMs > 0) world.network.impair({ from: ids, to: ids, link: 0 }, { delayMs });
+  };
+
+  test.each(SEEDS)("nobody is dropped in two minutes, seed %d", (seed) => {
+    const stage = open(VIP, cluster, seed);
+    const since = stage.world.now;
+    spoil(stage, idsOf(stage));
+    stage.pass(120);
+    expect(logged(stage, since, /Members left|non-primary|unable to form/)).toEqual([]);
+  });
+
+  test.each(SEEDS)("a power cut harms nobody else, seed %d", (seed) => {
+    expect(powerCut(cluster, seed, (stage) => spoil(stage, idsOf(stage))).harmed).toEqual([]);
+  });
+});

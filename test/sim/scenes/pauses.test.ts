@@ -1,0 +1,67 @@
+/** A host that has paused, and is cut off when it wakes, gives up its address in time, with any timers. FAILOVER=full tries more. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { TIMERS } from "../timers.ts";
+import { idsOf, open, pause, VIP, watchMargin } from "./networks.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+const IS_FULL = process.env["FAILOVER"] === "full";
+/** Parts of the longest pause that the ring survives. With corosync's defaults, 0.55 is 4.4 s. */
+const PARTS = IS_FULL
+  ? [0.1, 0.2, 0.3, 0.4, 0.5, 0.55, 0.6, 0.7, 0.8, 0.9, 0.98]
+  : [0.3, 0.55, 0.9];
+/** From the end of the pause. */
+const CUT_AFTER_MS = IS_FULL ? [-1, 0.3, 1, 3, 60] : [-1, 1];
+const CUTS = {
+  "cut off": { inwards: true, outwards: true },
+  deaf: { inwards: true, outwards: false },
+  mute: { inwards: false, outwards: true },
+};
+
+function marginS(options, seed: number, part: number, afterMs: number, { inwards, outwards }) {
+  const holder = 6 + (seed % options.nodes);
+  const stage = open(`${VIP}\nlocation home vip 100: server${holder}`, options, seed);
+  const { network, timers } = stage.world;
+  const lossMs = timers.tokenMs + timers.consensusMs;
+  const pauseMs = part * (lossMs - timers.holdMs);
+  const margin = watchMargin(stage);
+  pause(stage, holder, pauseMs);
+  stage.world.after(pauseMs + afterMs, () => {
+    for (const other of [...idsOf(stage), DEVICE_HOST].filter((id) => id !== holder)) {
+      if (inwards) network.cutOneWay(other, holder);
+      if (outwards) network.cutOneWay(holder, other);
+    }
+  });
+  stage.pass((4 * lossMs) / 1000);
+  return margin();
+}
+
+describe.each([
+  ["the timers of a new cluster", { nodes: 3, ...TIMERS.new }],
+  ["corosync's defaults", { nodes: 3, ...TIMERS.old }],
+  ["quorate failover 3s", { nodes: 3, failoverMs: 3000 }],
+  ["quorate failover 30s", { nodes: 3, failoverMs: 30_000 }],
+  ...(IS_FULL
+    ? [
+        ["five nodes with new timers", { nodes: 5, ...TIMERS.new }],
+        ["five nodes with old timers", { nodes: 5, ...TIMERS.old }],
+        ["udpu with old timers", { nodes: 3, transport: "udpu", ...TIMERS.old }],
+        ["a device with new timers", { nodes: 2, hasDevice: true, ...TIMERS.new }],
+        ["a device with old timers", { nodes: 2, hasDevice: true, ...TIMERS.old }],
+      ]
+    : []),
+])("%s", (_, options) => {
+  test.each(Object.keys(CUTS))(
+    "a holder that is then %s stops 0.2 s before the next starts",
+    (cut) => {
+      const cases = PARTS.flatMap((part) => CUT_AFTER_MS.map((afterMs) => ({ part, afterMs })));
+      const margins = cases.map((one, seed) => ({
+        ...one,
+        marginS: marginS(options, seed + 1, one.part, one.afterMs, CUTS[cut]),
+      }));
+      expect(margins.filter((one) => !(one.marginS >= 0.2 && one.marginS < Infinity))).toEqual([]);
+    },
+  );
+});

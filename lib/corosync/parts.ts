@@ -72,6 +72,7 @@ export function statisticsOf(
   return new ProcessStatistics({
     clients,
     ring: () => ring.statistics,
+    badLinks: (now) => ring.badLinks(now),
     queueRoom: () => ring.queueRoom(1024),
     waiting: () => outbox.size,
     withoutRing: () => ringWatch.isWithoutRing,

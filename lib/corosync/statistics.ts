@@ -6,6 +6,7 @@
 import type { Millis } from "../base/core.ts";
 import { limits } from "../base/limits.ts";
 import type { CmapValue } from "../wire/cmap.ts";
+import { BAD_LINKS_KEY, type BadLinkRecord } from "../wire/ring-observations.ts";
 import { services } from "../wire/service.ts";
 import type { ProcessClients } from "./clients.ts";
 import type { KeyChange } from "./runtime-keys.ts";
@@ -33,6 +34,7 @@ export interface StatisticsSources {
   readonly clients: ProcessClients;
   /** Returns the ring's counters, by name below `stats.srp.`. */
   readonly ring: () => Readonly<Record<string, number>>;
+  readonly badLinks: (now: Millis) => readonly BadLinkRecord[];
   /** Returns how many messages the ring would take now. */
   readonly queueRoom: () => number;
   /** Returns how many messages are waiting for room in the ring. */
@@ -157,6 +159,9 @@ export class ProcessStatistics {
     found.set("stats.srp.time_since_token_last_received", u64(since));
     found.set("stats.pg.msg_queue_avail", u32(this.sources.queueRoom()));
     found.set("stats.pg.msg_reserved", u32(this.sources.waiting()));
+    const badLinks = this.sources.badLinks(now);
+    if (badLinks.length > 0)
+      found.set(`stats.${BAD_LINKS_KEY}`, { type: "string", value: JSON.stringify(badLinks) });
   }
 
   private addClients(found: Map<string, CmapValue>): void {

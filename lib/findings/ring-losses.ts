@@ -1,4 +1,4 @@
-/** Names what can have cost a node its membership within the last day: pauses of corosync, and links that come and go. */
+/** Names what can have cost a node its membership within the last day: pauses of corosync, and links that are bad or come and go. */
 import { countText } from "../base/count-text.ts";
 import { durationText } from "../base/duration-text.ts";
 import { listText } from "../base/list-text.ts";
@@ -11,6 +11,9 @@ import { type CheckFinding, inquiry } from "./finding.ts";
 const LEAST_OUTAGES = 2;
 /** Hosts answer at slightly different times, and a paused one finds its links down only when it goes on. */
 const SLACK_MS = 5000;
+
+/** A link that stays bad is tried again within this time. */
+const RECENT_MS = 15 * 60_000;
 
 const timesText = (count: number): string =>
   ["once", "twice"][count - 1] ?? countText(count, "time");
@@ -95,9 +98,44 @@ function flappingFindings(all: readonly Flapping[]): readonly CheckFinding[] {
   return [finding, ...flappingFindings(all.filter((one) => !same.includes(one)))];
 }
 
+/** A node that has paused comes late too, but its link is not to blame. */
+function badLinkFindings(hosts: Facts["hosts"], config: CorosyncConfig): readonly CheckFinding[] {
+  const records = [...hosts].flatMap(([host, { ring }]) =>
+    (ring?.losses?.badLinks ?? []).map((one) => ({ ...one, host })),
+  );
+  return [...Map.groupBy(records, ({ nodeId }) => nodeId)].flatMap(([nodeId, same]) => {
+    const listed = config.nodes.find((node) => node.nodeId === nodeId);
+    const name = listed?.name ?? `node ${nodeId}`;
+    const address = listed?.address;
+    const agoMs = Math.min(...same.map((one) => one.agoMs));
+    const pauses = hosts.get(name)?.ring?.losses?.pauses ?? [];
+    if (pauses.some((pause) => Math.abs(pause.agoMs - agoMs) <= SLACK_MS + pause.ms)) return [];
+    const others = same.map(({ host }) => host).sort();
+    const count = Math.max(...same.map((one) => one.count));
+    return {
+      topic: "ring",
+      level: agoMs < RECENT_MS ? "warning" : "notice",
+      id: "bad-link",
+      subjects: [name, ...others],
+      what: `the link of ${name}${address === undefined || address === name ? "" : ` (${address})`} is slow or loses packets`,
+      why: `It answered, but held up the ring, so ${listText(others, 5)} went on without it: ${timesText(count)}, last ${durationText(agoMs, "age")} ago. Look for a rate limit, a full or faulty link, or an MTU that differs along the path. The node is let in again by itself.`,
+      remedies: [
+        {
+          on: others[0]!,
+          ...inquiry("ping", "-c", "20", "-M", "do", "-s", "1400", address ?? name),
+        },
+      ],
+    };
+  });
+}
+
 export function lossFindings(
   hosts: Facts["hosts"],
   config: CorosyncConfig,
 ): readonly CheckFinding[] {
-  return [...pauseFindings(hosts), ...flappingFindings(flappingLinks(hosts, config))];
+  return [
+    ...pauseFindings(hosts),
+    ...badLinkFindings(hosts, config),
+    ...flappingFindings(flappingLinks(hosts, config)),
+  ];
 }

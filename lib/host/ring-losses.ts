@@ -1,9 +1,14 @@
-/** Asks corosync for what can have cost this node its membership: its own pauses, and the outages of its links. */
+/** Asks corosync for what can have cost a node its membership: its own pauses, the outages of its links, and the bad links of others. */
 import { connectCmap, STATISTICS_MAP } from "../client/cmap.ts";
 import { epochMs } from "../runtime/clock.ts";
 import type { RingLosses } from "../wire/host-health.ts";
 import type { IpcTransport } from "../wire/ipc/transport.ts";
-import { OUTAGES_KEY, parseOutages } from "../wire/ring-observations.ts";
+import {
+  BAD_LINKS_KEY,
+  OUTAGES_KEY,
+  parseBadLinks,
+  parseOutages,
+} from "../wire/ring-observations.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -23,7 +28,10 @@ export async function ringLosses(ipc: IpcTransport): Promise<{ readonly losses?:
     }
     const all = parseOutages(await cmap.getString(`stats.${OUTAGES_KEY}`));
     const outages = all.filter(({ agoMs }) => agoMs <= DAY_MS);
-    return pauses.length + outages.length === 0 ? {} : { losses: { tokenMs, pauses, outages } };
+    const records = parseBadLinks(await cmap.getString(`stats.${BAD_LINKS_KEY}`));
+    const badLinks = records.filter(({ agoMs }) => agoMs <= DAY_MS);
+    const isEmpty = pauses.length + outages.length + badLinks.length === 0;
+    return isEmpty ? {} : { losses: { tokenMs, pauses, outages, badLinks } };
   } finally {
     cmap.close();
   }

@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import { type Checked, parseJson, tableOf } from "../base/json.ts";
 import { keyFacts } from "./ring-change.ts";
-import { linkOutage } from "./ring-observations.ts";
+import { badLinkRecord, linkOutage } from "./ring-observations.ts";
 import { unitFactsSchema } from "./service-facts.ts";
 
 const MOST_ITEMS = 4096;
@@ -45,6 +45,7 @@ const ringLosses = v.object({
   tokenMs: number,
   pauses: list(v.object({ agoMs: number, ms: number })),
   outages: list(linkOutage),
+  badLinks: v.exactOptional(list(badLinkRecord)),
 });
 
 /** An address whose interface does not reach other hosts. */

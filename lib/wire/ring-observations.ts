@@ -15,6 +15,7 @@ export const SENDER_PREFIX = "quorate.sender.";
 /** Followed by an address; the value is the time since the kernel has last refused to send there. */
 export const FORBIDDEN_PREFIX = "quorate.forbidden.";
 export const OUTAGES_KEY = "quorate.link_outages";
+export const BAD_LINKS_KEY = "quorate.bad_links";
 
 /** Tries whether a port is closed. No packet of a ring is as short, so corosync ignores it. */
 export const KNOCK = "\n";
@@ -55,6 +56,10 @@ export const linkOutage = v.object({
   ms: v.number(),
 });
 
+/** A node that answered, but was left out of the ring because of its link: how often in a row, and when last. */
+export const badLinkRecord = v.object({ nodeId: v.number(), count: v.number(), agoMs: v.number() });
+
+export type BadLinkRecord = Checked<typeof badLinkRecord>;
 export type Sender = Checked<typeof sender>;
 export type LinkOutage = Checked<typeof linkOutage>;
 
@@ -66,4 +71,9 @@ export function parseSender(text: string | undefined): Sender | undefined {
 export function parseOutages(text: string | undefined): readonly LinkOutage[] {
   const parsed = parseJson(text ?? "");
   return v.is(v.array(linkOutage), parsed) ? parsed : [];
+}
+
+export function parseBadLinks(text: string | undefined): readonly BadLinkRecord[] {
+  const parsed = parseJson(text ?? "");
+  return v.is(v.array(badLinkRecord), parsed) ? parsed : [];
 }

@@ -23,7 +23,12 @@ import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { isLost } from "../../pacemaker/status/stateless.ts";
 import { inTime } from "../../runtime/clock.ts";
 import { IpcError } from "../../wire/ipc/transport.ts";
-import { OUTAGES_KEY, parseOutages } from "../../wire/ring-observations.ts";
+import {
+  BAD_LINKS_KEY,
+  OUTAGES_KEY,
+  parseBadLinks,
+  parseOutages,
+} from "../../wire/ring-observations.ts";
 import {
   type Observed,
   type ObservedPath,
@@ -122,8 +127,10 @@ class Search {
     if (own.every(({ address }) => address === undefined))
       return { ...one, paths: [], kind: "unresolved" };
     const outages = parseOutages(await this.clients.statistics.getString(`stats.${OUTAGES_KEY}`));
+    const bad = parseBadLinks(await this.clients.statistics.getString(`stats.${BAD_LINKS_KEY}`));
     const paths = own.map((path) => ({
       ...path,
+      isBad: bad.some(({ nodeId, agoMs }) => nodeId === one.nodeId && agoMs < LOSSY_MS),
       arrival:
         arrivals.find(({ address }) => address === path.address) ??
         strays.find(({ nodeId, port = path.port }) => nodeId === one.nodeId && port === path.port),

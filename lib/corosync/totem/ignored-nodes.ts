@@ -134,14 +134,18 @@ export class IgnoredNodes {
     return repeatedlyIgnored;
   }
 
-  /** Records that the ring was just formed without this node because of its link. Returns for how long it is ignored. */
-  onBadLink(now: Millis, id: number, consensusMs: Millis): Millis {
+  /** Records that the ring was just formed without this node because of its link. */
+  noteBadLink(now: Millis, id: number, consensusMs: Millis): void {
     const last = this.badLinks.get(id);
     const isRecent = last !== undefined && now - last.at < 2 * LONGEST_WAIT * consensusMs;
     const count = isRecent ? last.count + 1 : 1;
     this.badLinks.set(id, { count, at: now });
     dropOldest(this.badLinks);
-    const waitMs = wait(count - 1, LONGEST_WAIT) * consensusMs;
+  }
+
+  /** Ignores a node with a bad link, whatever it answers. Returns for how long. */
+  keepOut(now: Millis, id: number, consensusMs: Millis): Millis {
+    const waitMs = wait((this.badLinks.get(id)?.count ?? 1) - 1, LONGEST_WAIT) * consensusMs;
     const [found, until] = [this.nodes.get(id), now + waitMs];
     if (found) this.nodes.set(id, { ...found, ignoredUntil: until, admissibleFrom: until });
     return waitMs;

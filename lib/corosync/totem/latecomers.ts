@@ -34,7 +34,8 @@ function canSpare(ring: RingState, ids: readonly number[]): boolean {
 
 /** Notes that these nodes are missing now. */
 export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
-  if (canSpare(ring, ids)) for (const id of ids) ring.latecomers.add(id);
+  if (!canSpare(ring, ids)) return;
+  for (const id of without(ids, ring.latecomers.keys())) ring.latecomers.set(id, ring.now);
 }
 
 /** Notes the nodes that are missing, and considers those failed whose time is up. Returns true if there are any. */
@@ -45,7 +46,7 @@ export function failLatecomers(ring: RingState): boolean {
   noteLatecomers(ring, missing);
   if (now < ring.lostAt + timers.consensusMs) return false;
   const hasHadAttempt = now - ring.failedAt >= ATTEMPT_PART * timers.tokenMs;
-  const late = hasHadAttempt ? without([...latecomers], ring.failed) : [];
+  const late = hasHadAttempt ? without([...latecomers.keys()], ring.failed) : [];
   const ids = missing.length > 0 ? missing : late;
   if (!canSpare(ring, ids)) return false;
   ring.failed = ascending([...ring.failed, ...ids]);

@@ -50,6 +50,8 @@ export interface NodePath {
   readonly port: number;
   /** This host's address. */
   readonly source?: string | undefined;
+  /** The ring has left the node out because of its link. */
+  readonly isBad?: boolean | undefined;
 }
 
 /** A sender whose datagrams keep arriving. */
@@ -122,7 +124,7 @@ function kindOfArrival(
   if (nodeId !== undefined && arrival.nodeId !== nodeId) return "other-id";
   if ((arrival.port ?? path.port) !== path.port) return "other-port";
   if (path.isForbidden) return "forbidden";
-  if ((path.outages ?? 0) >= LEAST_OUTAGES) return "lossy";
+  if (path.isBad || (path.outages ?? 0) >= LEAST_OUTAGES) return "lossy";
   return arrival.isAnswering ? "answers" : "deaf";
 }
 
@@ -156,6 +158,7 @@ export function sightingOf(path: PathFacts, nodeId: number | undefined): Sightin
     source,
     kind: kindOfArrival(path, arrival, nodeId),
     arrival: sender,
+    isBad: path.isBad,
   };
 }
 

@@ -134,9 +134,12 @@ const WORDINGS: Readonly<Record<SightingKind, Wording>> = {
     steps: rulesThere,
   },
   lossy: {
-    seen: (one) => `${arriving(one)}, but the link comes and goes`,
-    meaning: () =>
-      "Most likely the network loses or delays packets; otherwise one of the hosts is overloaded.",
+    seen: (one) =>
+      `${arriving(one)}, but the link ${one.isBad ? "has held up the ring" : "comes and goes"}`,
+    meaning: ({ isBad }) =>
+      isBad
+        ? "It is too slow, or loses packets, perhaps only large ones. The ring tries it again by itself."
+        : "Most likely the network loses or delays packets; otherwise one of the hosts is overloaded.",
     steps: (node, { address = node }) => [inquiry("ping", "-c", "20", address)],
   },
   answers: {

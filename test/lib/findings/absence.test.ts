@@ -68,6 +68,7 @@ const CASES = [
   [{ arrival: { port: 1024 } }, "from port 1024 instead of 5405", false, false],
   [{ arrival: {} }, "ours get no answer", false, false],
   [{ arrival: {}, outages: 3 }, "the link comes and goes", false, false],
+  [{ arrival: { isAnswering: true }, isBad: true }, "the link has held up the ring", false, false],
   [{ arrival: { isAnswering: true } }, "runs and answers", false, false],
   [{ arrival: { isAnswering: true, mayHaveCeased: true } }, "has just stopped", false, false],
   [{ arrival: {}, isForbidden: true }, "The firewall of this host", false, false],

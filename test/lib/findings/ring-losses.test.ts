@@ -30,3 +30,18 @@ test("the links of one host share one finding", () => {
 });
 
 test("one outage is no notice", () => expect(told({ a: host([], down(3, 2)) })).toEqual([]));
+
+test("a node that was left out is named once, unless it had paused", () => {
+  const leftOut = (minutes) => {
+    const { ring } = host([]);
+    const badLinks = [{ nodeId: 3, count: 2, agoMs: minutes * MINUTE }];
+    return { ring: { ...ring, losses: { ...ring.losses, badLinks } } };
+  };
+  expect(told({ a: leftOut(2), b: leftOut(2) })).toEqual([
+    expect.stringMatching(/^warning: the link of c .*is slow or loses packets$/),
+  ]);
+  expect(told({ a: leftOut(60) })).toEqual([expect.stringMatching(/^notice: the link of c /)]);
+  expect(told({ a: leftOut(2), c: host([{ agoMs: 2 * MINUTE, ms: 7000 }]) })).toEqual([
+    expect.stringContaining("not scheduled"),
+  ]);
+});

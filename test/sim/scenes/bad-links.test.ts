@@ -80,6 +80,12 @@ test("the others name a host that holds them up, and take it back when its link 
     new Set(["server6,7", "server8,7"]),
   );
   expect(stage.view("server6").membership.members).toEqual([6, 8]);
+  const recorded = (name: string) =>
+    stage
+      .node(name)
+      .node.corosync.ring.badLinks(stage.world.now)
+      .map(({ nodeId }) => nodeId);
+  expect(["server6", "server7", "server8"].map(recorded)).toEqual([[7], [], [7]]);
   stage.world.network.heal();
   stage.event(() => {});
   expect(stage.until("all are members", () => isWhole(stage), 300)).toBeLessThan(150);

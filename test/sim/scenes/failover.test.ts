@@ -5,6 +5,7 @@ import { serviceStatements } from "../../../lib/features/service/resources.ts";
 import { serviceAddress } from "../../../lib/pacemaker/cib/service-agents.ts";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { TIMERS } from "../timers.ts";
 import { NO_FENCING, takes } from "./holding.ts";
 import { Stage } from "./stage.ts";
 
@@ -78,14 +79,17 @@ test.each(clusters)("%s: no set of cut directions doubles the address", (_, opti
   expect(doublingCuts((seed) => open(options, seed), hosts)).toEqual([]);
 });
 
-test("nor does one with the default timers, if the address is stateless", () => {
-  const openPlain = (seed: number): Stage => {
-    const stage = Stage.open(VIP, { tokenMs: 3000 }, seed);
-    takes(stage, DURATIONS);
-    return stage;
-  };
-  expect(doublingCuts(openPlain, [6, 7, 8])).toEqual([]);
-});
+test.each(["new", "old"])(
+  "nor does one with the %s default timers, if the address is stateless",
+  (age) => {
+    const openPlain = (seed: number): Stage => {
+      const stage = Stage.open(VIP, { transport: "knet", ...TIMERS[age] }, seed);
+      takes(stage, DURATIONS);
+      return stage;
+    };
+    expect(doublingCuts(openPlain, [6, 7, 8])).toEqual([]);
+  },
+);
 
 /** Replaces the audit that throws at a second copy. Returns a list that collects each resource that starts one. */
 function secondCopies({ world: { agents } }: Stage): string[] {
@@ -97,14 +101,16 @@ function secondCopies({ world: { agents } }: Stage): string[] {
   return doubled;
 }
 
-test.each(process.env["FAILOVER"] === "full" ? [3, 4, 5] : [3])(
-  "%d nodes with the default timers and no fencing: no cut of a link or a direction doubles anything",
-  (nodes) => {
+const SIZES = process.env["FAILOVER"] === "full" ? [3, 4, 5] : [3];
+
+test.each(SIZES.flatMap((nodes) => ["new", "old"].map((age) => [nodes, age])))(
+  "%d nodes with the %s default timers and no fencing: no cut of a link or a direction doubles anything",
+  (nodes, age) => {
     const ids = Array.from({ length: nodes }, (_, at) => at + 6);
     const lines = ids.map(
       (id) => `primitive v${id} ocf:pacemaker:Dummy\nlocation l${id} v${id} 100: server${id}`,
     );
-    const stage = Stage.open([NO_FENCING, ...lines].join("\n"), { nodes, tokenMs: 3000 });
+    const stage = Stage.open([NO_FENCING, ...lines].join("\n"), { nodes, ...TIMERS[age] });
     const doubled = secondCopies(stage);
     const { network, timers, prng } = stage.world;
     const lossS = (timers.tokenMs + timers.consensusMs) / 1000;

@@ -7,6 +7,7 @@ import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { NO_FENCING } from "../scenes/holding.ts";
 import { CHECKED, WWW } from "../scenes/serving.ts";
 import { DEVICE } from "../scenes/stage.ts";
+import { TIMERS } from "../timers.ts";
 
 /** What must exist only once, whatever its resource is called. */
 export interface Thing {
@@ -59,8 +60,10 @@ export const USUAL_MS = { start: ADDRESS_START_MS, stop: 250, promote: 400, demo
 export const ARRIVAL_MS = 16_000;
 export const MIGRATION_TIMEOUT_MS = 40_000;
 
-const QUICK = { failoverMs: 3000 };
-const DEFAULT_TIMERS = { tokenMs: 3000 };
+/** TIMERS=new or TIMERS=old gives all clusters the same timers. */
+const CHOSEN = TIMERS[process.env["TIMERS"] ?? ""];
+const QUICK = CHOSEN ?? { failoverMs: 3000 };
+const DEFAULT_TIMERS = CHOSEN ?? TIMERS.new;
 const UNIT = "nginx.service";
 
 const home = (id: string) => `location home-${id} ${id} 50: server7`;

@@ -69,6 +69,20 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     file: "lib/findings/mistakes/examples.test.ts",
     tests: [
+      "cloud-token-short: the default, varied: fence_gce -> fence_aws && ring -> ring token: 29999",
+      "each mistake has an id of its own, and an example",
+    ],
+    reason:
+      "cloud-token-short compares the pause that the timers survive, since token alone no longer tells it. The release has no example of the new device-timeouts-short.",
+  },
+  {
+    file: "lib/features/join/command/failover.test.ts",
+    tests: ["3 s is refused even by force: 64: name one time, such as 3s"],
+    reason: 'The message also names "default". The exit code is the same.',
+  },
+  {
+    file: "lib/findings/mistakes/examples.test.ts",
+    tests: [
       "fence-action-as-parameter: meant to keep the node off",
       "fence-action-as-parameter: meant to keep the node off, varied: nodes 2",
       "fence-action-as-parameter: meant to keep the node off, varied: add property stonith-action=off",

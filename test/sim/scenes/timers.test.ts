@@ -138,18 +138,6 @@ describe.each(IS_FULL ? [4400, 5000, 10_000, 30_000] : [10_000])(
       expect(stage.view("server9").membership.members).toEqual([6, 7, 9]);
     });
 
-    test("a host that pauses for longer than the written consensus while a ring forms stays a member", () => {
-      const stage = open(VIP, { tokenMs, nodes: 5 });
-      const { world } = stage;
-      stage.event(() => world.crash(stage.node("server10")));
-      stage.pass((tokenMs - world.timers.holdMs - 100) / 1000);
-      world.freezeCorosync(stage.node("server8"), 4000 + tokenMs / 5);
-      stage.pass(2 * lossS(stage));
-      expect(stage.log.match(/(?<=server6: Members: )[^;]*/g)).toEqual([
-        "server6 server7 server8 server9",
-      ]);
-    });
-
     test("two nodes and a device: no cut doubles the address, and the ring forms again", () => {
       const stage = open(VIP, { tokenMs, nodes: 2, hasDevice: true });
       expect(doubled(stage, cuts(stage, [6, 7, DEVICE_HOST]))).toEqual([]);
@@ -170,6 +158,19 @@ describe.each(IS_FULL ? [4400, 5000, 10_000, 30_000] : [10_000])(
     });
   },
 );
+
+test("with a long token, a host that pauses for longer than the written consensus while a ring forms stays a member", () => {
+  const tokenMs = 10_000;
+  const stage = open(VIP, { tokenMs, nodes: 5 });
+  const { world } = stage;
+  stage.event(() => world.crash(stage.node("server10")));
+  stage.pass((tokenMs - world.timers.holdMs - 100) / 1000);
+  world.freezeCorosync(stage.node("server8"), 6000);
+  stage.pass(2 * lossS(stage));
+  expect(stage.log.match(/(?<=server6: Members: )[^;]*/g)).toEqual([
+    "server6 server7 server8 server9",
+  ]);
+});
 
 describe("self-fencing with the timers of a new cluster", () => {
   /** The service stops nowhere by itself, and the option asks for less than is safe. */

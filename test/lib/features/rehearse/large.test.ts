@@ -1,6 +1,7 @@
 /** A large cluster is rehearsed like a small one, but what happens before it runs takes next to no time. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { rehearsedCluster } from "../../../../lib/features/rehearse/cluster.ts";
+import { ringConfig } from "../../../../lib/features/rehearse/ring.ts";
 import { Stage } from "../../../../lib/features/rehearse/stage.ts";
 import { COMPUTING_LIMIT_MS } from "../../../suite/limits.ts";
 import { cibOf, secondsWithout, trialOf } from "./clusters.ts";
@@ -12,7 +13,7 @@ const SERVICES = 100;
 
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
-const clusterOf = (nodes: number, services: number) =>
+const clusterOf = (nodes: number, services: number, knowledge = {}) =>
   rehearsedCluster(
     cibOf(
       [
@@ -23,6 +24,7 @@ const clusterOf = (nodes: number, services: number) =>
         "property stonith-enabled=false",
       ].join("\n"),
     ),
+    knowledge,
   );
 
 const cluster = clusterOf(NODES, SERVICES);
@@ -41,8 +43,11 @@ test("a service that dies there comes back, after its monitor has noticed", () =
   expect(seconds).toBeLessThan(15);
 });
 
-test("its ring gives up a lost node late, and the rehearsal waits for that", () => {
-  const wide = clusterOf(16, 1);
+test("without timers in its file, its ring gives up a lost node late, and the rehearsal waits for that", () => {
+  const nodes = numbers(16).map((id) => `node {\nring0_addr: 10.0.0.${id}\nnodeid: ${id}\n}\n`);
+  const conf = `totem {\nversion: 2\ntransport: udpu\n}\nnodelist {\n${nodes.join("")}}
+quorum {\nprovider: corosync_votequorum\n}\n`;
+  const wide = clusterOf(16, 1, { config: ringConfig(conf, "corosync.conf") });
   const { winners } = trialOf(wide, "service", "s1");
   const host = winners["s1"]![0]!;
   const trial = trialOf(wide, "power", host);

@@ -60,6 +60,8 @@ const lossS = ({ world: { timers } }: Stage): number =>
 function untilWhole(stage: Stage): void {
   const { world } = stage;
   world.network.heal();
+  // The first ring after a cut can lack a host, which is then fenced.
+  stage.pass(2 * lossS(stage));
   for (const sim of world.nodes) if (!sim.isUp) world.start(sim);
   const isWhole = (): boolean =>
     world.nodes.every((sim) => {

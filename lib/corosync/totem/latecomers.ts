@@ -51,6 +51,7 @@ export function failLatecomers(ring: RingState): boolean {
   if (!canSpare(ring, ids)) return false;
   ring.failed = ascending([...ring.failed, ...ids]);
   // A node that has had the token of a recovery twice counts its time anew. This node only knows whether it may have.
-  ring.installsFrom = (ring.recoveryVisits > 0 ? now : ring.recoveryLostAt) + timers.consensusMs;
+  const lastVisitAt = ring.recoveryVisits > 0 ? now : ring.recoveryLostAt;
+  ring.installsFrom = lastVisitAt + timers.tokenMs + timers.consensusMs;
   return true;
 }

@@ -317,6 +317,19 @@ export class Hosts {
     }
   }
 
+  /** Drops those datagrams from and to a host that match a condition of nftables. */
+  impair(host: number, condition: string): void {
+    // A batch of datagrams would count as one large packet.
+    for (const network of this.networks) network.ip("link", "set", "eth0", "gso_max_segs", "1");
+    for (let other = 1; other <= this.count; other++) {
+      const nft = (rule: string) => sh(...this.enter(other), "nft", rule);
+      const from = other === host ? "iif eth0" : `ip saddr ${NETWORKS.ipv4}${host}`;
+      nft("add table inet bad");
+      nft("add chain inet bad input { type filter hook prerouting priority -500; }");
+      nft(`add rule inet bad input ${from} ${condition} drop`);
+    }
+  }
+
   cut(host: number, apart: boolean): void {
     this.bridge.ip("link", "set", this.link(host), apart ? "down" : "up");
   }

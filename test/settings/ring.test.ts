@@ -100,7 +100,14 @@ function shows(entry, look, [withIt, withoutIt], { nodes = 3, absent = [], more 
 const FAILED = "A processor failed";
 const untilFailed = (ring) => ring.without(3).untilLogged(FAILED);
 const count = (ms, kind) => (ring) => ring.watch(ms, kind).length;
-const repeats = (ring) => ring.without(2).after(600).watch(2400, "orf-token").length;
+/** Returns how many tenths of a second pass until a lost token is first repeated. Later repetitions come sooner. */
+function untilRepeated(ring) {
+  const sent = ring.after(5000).without(2).collect(2400, "orf-token");
+  const first = sent.findIndex(
+    ({ at }, index) => sent[index + 1]?.at - at <= 30 && at > ring.now - 2400,
+  );
+  return Math.round((sent[first].at - sent[first - 1].at) / 100);
+}
 /** Returns the most messages that node 1 has sent at one visit of the token. */
 function burst(ring) {
   const sent = ring.load(100).collect(500, "mcast");
@@ -112,8 +119,8 @@ const deaf = (ring) => ring.load(1, true);
 shows("totem.token: 7000", untilFailed, [7, 3]);
 shows("totem.token_coefficient: 4000", untilFailed, [6, 3]);
 shows("totem.token_warning: 30", (r) => r.without(3).untilLogged("Token has not been"), [1, 2]);
-shows("totem.token_retransmit: 200", repeats, [12, 3]);
-shows("totem.token_retransmits_before_loss_const: 18", repeats, [12, 3]);
+shows("totem.token_retransmit: 200", untilRepeated, [2, 9]);
+shows("totem.token_retransmits_before_loss_const: 18", untilRepeated, [2, 9]);
 shows("totem.consensus: 9000", (r) => r.without(3).untilLogged("A new membership"), [12, 8]);
 shows("totem.join: 500", (r) => r.without(3).after(4000).watch(2000, "join").length, [4, 40]);
 shows("totem.merge: 2000", count(8000, "merge-detect"), [4, 11]);

@@ -55,7 +55,7 @@ const totem = {
     token_warning:
       "The share of `token` in percent after which a late token is logged; 0 for never. By default, it is 75, and 0 where `token` is 1000 by default.",
     token_retransmit:
-      "How long a node waits, in milliseconds, until it sends the token again. By default, it is calculated from `token` and `token_retransmits_before_loss_const`; set that instead.",
+      "How long a node waits, in milliseconds, until it sends the token again. After one loss, and while a ring forms, it does so after half of `join`. By default, it is calculated from `token` and `token_retransmits_before_loss_const`; set that instead.",
     token_retransmits_before_loss_const:
       "How many times the token is sent again before it counts as lost. Increase it on networks that lose packets.",
     hold: "How long an idle ring holds the token, in milliseconds. By default, it is calculated from `token_retransmit`.",

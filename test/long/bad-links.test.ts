@@ -1,0 +1,71 @@
+/** Beside Debian's corosync, too, one host with a bad link does not cost the others their quorum. The simulator has the rings of ours alone. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import { newClusterTimerLines } from "../../lib/corosync/conf/new-cluster.ts";
+import { Hosts, whyNoRing } from "../e2e/ring-hosts.ts";
+import { whyNoPackages } from "../packages.ts";
+
+const skip = whyNoRing() ?? whyNoPackages(["nftables"]);
+if (skip !== undefined) console.log(`skipped: bad links: ${skip}`);
+setDefaultTimeout(120_000);
+
+const FLAWS = {
+  "is slow": "limit rate over 50 kbytes/second burst 100 kbytes",
+  "loses large packets": "meta length > 1000",
+  // An original repeats a token only four times, so more loss breaks every ring, and nobody can tell where (docs/reference/timers.md).
+  "loses a fifth": "numgen random mod 100 < 20",
+};
+/** The lowest node is the ring's representative. */
+const RINGS = [
+  [["ours", "ours", "original"], 3],
+  [["original", "ours", "ours"], 2],
+  [["ours", "original", "original"], 3],
+] as const;
+const TIMERS = { new: newClusterTimerLines().join("\n"), old: "" };
+const WATCH_MS = 30_000;
+
+/** Lets every host send 100 messages of up to 64 KiB. They need not arrive. */
+function load(hosts: Hosts): Bun.Subprocess[] {
+  const words = [
+    process.execPath,
+    join(import.meta.dir, "../e2e/ring-peer.ts"),
+    "3",
+    "100",
+    "65532",
+  ];
+  return [1, 2, 3].map((host) =>
+    Bun.spawn([...hosts.command(host, ...words)], { stdout: "ignore", stderr: "ignore" }),
+  );
+}
+
+describe.skipIf(skip !== undefined).each(RINGS)(
+  "%j, of which node %d has the link",
+  (kinds, bad) => {
+    const cases = Object.keys(FLAWS).flatMap((flaw) =>
+      ["secure", "udpu"].flatMap((transport) =>
+        Object.keys(TIMERS).map((age) => [flaw, transport, age]),
+      ),
+    );
+    test.concurrent.each(cases)("it %s, over %s with %s timers", async (flaw, transport, age) => {
+      const hosts = new Hosts(3, transport, { patient: false });
+      let peers: Bun.Subprocess[] = [];
+      try {
+        // A ring that spins at real-time priority would leave no processor for the others.
+        const system = "system {\n  sched_rr: no\n}\n";
+        hosts.prepare(hosts.configuration.replace(/ *token: \d+/, TIMERS[age]) + system);
+        for (const [at, kind] of kinds.entries()) hosts.start(at + 1, kind);
+        for (const host of [1, 2, 3]) await hosts.untilVotes(host, 3);
+        const healthy = [1, 2, 3].filter((host) => host !== bad);
+        const before = healthy.map((host) => hosts.log(host).length);
+        hosts.impair(bad, FLAWS[flaw]);
+        peers = load(hosts);
+        await Bun.sleep(WATCH_MS);
+        const logs = healthy.map((host, at) => hosts.log(host).slice(before[at]));
+        expect(logs.filter((log) => log.includes("non-primary"))).toEqual([]);
+      } finally {
+        for (const peer of peers) peer.kill();
+        await hosts.close();
+      }
+    });
+  },
+);

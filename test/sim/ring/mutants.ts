@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
     from: "ring.reachedRotations === 2",
     to: "ring.reachedRotations === 1",
     violation: /installs|delivered \[/,
-    seed: 571,
+    seed: 1215,
   },
   {
     name: "a second commit overwrites what was saved of the old ring",

@@ -147,7 +147,39 @@ describe("links", () => {
     network.run(320);
     network.dead.delete(0);
     network.run(200);
-    expect(network.links).toEqual(changes);
+    expect(network.links.toSorted()).toEqual(changes);
+  });
+});
+
+describe("pings", () => {
+  /** Returns how many pings are sent in each step of the next 2.6 s that has any. */
+  const bursts = (network: Network): readonly number[] =>
+    Array.from({ length: 130 }, () => {
+      network.sent.length = 0;
+      network.run(20);
+      return network.sent.filter(({ kind }) => kind === "ping").length;
+    }).filter((count) => count > 0);
+
+  test("of nodes that have started at different times come together, and as often as before", () => {
+    const network = new Network(4, 1, "passive");
+    for (const nodeId of [2, 3, 4]) {
+      network.run(60);
+      network.restart(nodeId);
+    }
+    network.run(2000);
+    expect(bursts(network)).toEqual(Array(10).fill(4 * 3));
+  });
+
+  test("come at most twice as often beside a peer that pings all the time", () => {
+    const network = new Network(2, 1, "passive");
+    network.run(1000);
+    const stamp = new Uint8Array(16);
+    const data = encodeKnet({ kind: "ping", nodeId: 2, link: 0, stamp, seq: 1, timed: 1 });
+    const event = { kind: "packet", link: 0, from: addressOf(2, 0), data } as const;
+    const kinds = Array.from({ length: 50 }, (_, at) => network.now + 5 * at)
+      .flatMap((now) => network.nodes.get(1)!.step(now, event))
+      .map((effect) => effect.kind === "packet" && decodeKnet(effect.data)?.kind);
+    expect(kinds.filter((kind) => kind === "ping")).toHaveLength(2);
   });
 });
 

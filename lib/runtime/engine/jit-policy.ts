@@ -5,11 +5,8 @@
 
 /** Factors for the engine's own thresholds, by what the process does. */
 const FACTORS = {
-  /**
-   * With 1, a ring is slowest in its first seconds of load: 6,000 messages of 64 bytes per second instead of 13,000. With 100, it remains a
-   * third slower with large messages.
-   */
-  ring: 10,
+  /** An idle ring runs its code only a few times a second: with 10, it takes a third more processor time, and 4 MB less. */
+  ring: 1,
   worker: 10,
   /** Much more code, which runs less often: with 10, a manager makes a quarter fewer changes a second in its first minute. */
   manager: 2,

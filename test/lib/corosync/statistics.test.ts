@@ -14,6 +14,7 @@ function made() {
   const statistics = new ProcessStatistics({
     clients,
     ring: () => ring,
+    badLinks: () => [],
     queueRoom: () => 100,
     waiting: () => 3,
     withoutRing: () => false,

@@ -286,6 +286,21 @@ describe("token", () => {
     expect(holdAfterMessage(true)).toBe(timers.holdMs);
   });
 
+  test("that was held to the end in the former ring does not make the next one pause for long", () => {
+    const bench = new Bench();
+    bench.post({ kind: "timer", name: "hold" }, 1);
+    let token = pair(bench);
+    const { ringId } = bench.ring;
+    bench.post({ kind: "sync-complete", ringId });
+    const seq = token.seq + 1;
+    const message = { nodeId: 9, target: 0, systemFrom: 9, ringId, seq, encapsulated: 2 };
+    bench.receive({ kind: "mcast", ...message, payload: new Uint8Array(4) }, 1);
+    token = turn(bench, { ...token, seq });
+    bench.pass(5000);
+    for (let visit = 0; visit < 4; visit++) token = turn(bench, token);
+    expect(bench.timers.get("hold")).toBe(timers.holdMs);
+  });
+
   test("is released once when another member has something to send", () => {
     const bench = new Bench();
     let token = pair(bench);

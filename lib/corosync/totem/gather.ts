@@ -137,13 +137,13 @@ export function mergeJoin(ring: RingState, join: Join): JoinOutcome {
  * Returns the nodes that we consider failed because of this join.
  * Differs: two nodes that cannot reach each other fail each other. If the nodes that receive from both took different
  * sides, or none, no majority would remain. So they all side with the lower id, unless their ring is the majority: then
- * they believe its members, and let no other node fail one of them. Nobody believes a node that has been missing itself.
+ * they believe its members, and let no other node fail one of them. Nobody believes a latecomer or a suspect.
  */
 function failedBy(ring: RingState, join: Join): readonly number[] {
   const { nodeId, members, proc } = ring;
   const from = join.systemFrom;
   if (join.failed.includes(nodeId)) return [from];
-  if (ring.latecomers.has(from)) return join.failed.filter((id) => id === from);
+  if (ring.latecomers.has(from) || ring.suspects.has(from)) return join.failed.filter((id) => id === from);
   const isMajority = 2 * members.length > proc.length;
   const isMember = members.includes(from);
   if (isMember && (isMajority || join.failed.includes(from))) return join.failed;

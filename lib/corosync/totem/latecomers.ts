@@ -41,7 +41,7 @@ export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
 /** Notes the nodes that are missing, and considers those failed whose time is up. Returns true if there are any. */
 export function failLatecomers(ring: RingState): boolean {
   const { now, timers, latecomers } = ring;
-  if (isHeldTogether(ring) || ring.suspects.has(ring.nodeId)) return false;
+  if (isHeldTogether(ring) || ring.wasSuspect) return false;
   const missing = missingNodes(ring);
   noteLatecomers(ring, missing);
   if (now < ring.lostAt + timers.consensusMs) return false;

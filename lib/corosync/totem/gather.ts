@@ -143,7 +143,8 @@ function failedBy(ring: RingState, join: Join): readonly number[] {
   const { nodeId, members, proc } = ring;
   const from = join.systemFrom;
   if (join.failed.includes(nodeId)) return [from];
-  if (ring.latecomers.has(from) || ring.suspects.has(from)) return join.failed.filter((id) => id === from);
+  if (ring.latecomers.has(from) || ring.suspects.has(from))
+    return join.failed.filter((id) => id === from);
   const isMajority = 2 * members.length > proc.length;
   const isMember = members.includes(from);
   if (isMember && (isMajority || join.failed.includes(from))) return join.failed;

@@ -24,8 +24,10 @@ function suspectsIn(ring: RingState, { members, entries }: CommitToken): [number
   return without(transitional, majority!).map((id) => {
     const before = ring.suspects.get(id);
     const isSame = before !== undefined && isBefore(earlier(aruOf(id), usual), before.until);
-    const fresh = { since: now, until: later(aruOf(id), usual), isConfirmed: false };
-    return [id, isSame ? { ...before, isConfirmed: true } : fresh];
+    if (!isSame) return [id, { until: later(aruOf(id), usual), seenAt: now }];
+    // A visit since then proves that the suspect has read that token too, so it never knows less than the others.
+    const isConfirmed = id === ring.nodeId || ring.recoveryLostAt > before.seenAt;
+    return [id, { ...before, confirmedAt: before.confirmedAt ?? (isConfirmed ? now : undefined) }];
   });
 }
 
@@ -42,6 +44,10 @@ export function noteSuspects(ring: RingState, token: CommitToken): void {
   ring.recentRings = [token.ringId, ...ring.recentRings].slice(0, RECENT_RINGS);
 }
 
+export function isConfirmedSuspect(ring: RingState, id: number): boolean {
+  return ring.suspects.get(id)?.confirmedAt !== undefined;
+}
+
 /** Returns the members of this recovery that are suspects for such a reason. */
 function suspected(ring: RingState, isReason: (one: Suspicion) => boolean): readonly number[] {
   return [...ring.suspects].flatMap(([id, one]) =>
@@ -53,10 +59,7 @@ function suspected(ring: RingState, isReason: (one: Suspicion) => boolean): read
 function overdueSuspects(ring: RingState): readonly number[] {
   const { suspects, nodeId, now, timers } = ring;
   if (suspects.has(nodeId)) return [];
-  return suspected(
-    ring,
-    ({ since, isConfirmed }) => isConfirmed && now - since >= timers.consensusMs,
-  );
+  return suspected(ring, ({ confirmedAt = now }) => now - confirmedAt >= timers.consensusMs);
 }
 
 /** Checks each token of a recovery; returns true if the ring is to be formed again, because members keep missing messages. */
@@ -65,7 +68,8 @@ export function isHeldUp(ring: RingState, { aru, seq }: OrfToken): boolean {
   ring.visitsWithGaps = aru === seq ? 0 : ring.visitsWithGaps + 1;
   if (ring.visitsWithGaps <= 2 * timers.missCountConst) return false;
   if (overdueSuspects(ring).length > 0) return true;
-  const isOpen = !ring.hasGivenUpRecovery || suspected(ring, (one) => !one.isConfirmed).length > 0;
+  const isOpen =
+    !ring.hasGivenUpRecovery || suspected(ring, (one) => one.confirmedAt === undefined).length > 0;
   // By then the members with good links have exchanged their messages, which the next commit token will show.
   return isOpen && now - committedAt >= timers.tokenMs / 2;
 }
@@ -81,8 +85,9 @@ export function failSuspects(ring: RingState): void {
  * nodes that still count this one as a member, without whom no other ring has quorum, and they are not about to leave this node out.
  */
 export function isHeldTogether(ring: RingState): boolean {
-  const { state, formerPeers, members, suspects, nodeId } = ring;
+  const { state, formerPeers, members, nodeId } = ring;
   if (state === "operational") return true;
-  if (state !== "recovery" || ring.recoveryVisits < 2 || suspects.has(nodeId)) return false;
+  if (state !== "recovery" || ring.recoveryVisits < 2 || isConfirmedSuspect(ring, nodeId))
+    return false;
   return isSubset(members, formerPeers) || ring.config.hasQuorum(formerPeers);
 }

@@ -12,7 +12,7 @@ setDefaultTimeout(120_000);
 const FLAWS = {
   "is slow": "limit rate over 50 kbytes/second burst 100 kbytes",
   "loses large packets": "meta length > 1000",
-  // An original repeats a token only four times, so more loss breaks every ring, and nobody can tell where (docs/reference/timers.md).
+  // An original repeats a token only four times, so more loss breaks every ring, and nobody can tell where (docs/reference/known-bugs.md).
   "loses a fifth": "numgen random mod 100 < 20",
 };
 /** The lowest node is the ring's representative. */

@@ -72,7 +72,7 @@ describe.each(clusters)("%d nodes on %s with %s timers", (nodes, transport, age)
 });
 
 describe("links that are down more than they are up", () => {
-  let outcomes;
+  let outcomes = [];
   beforeAll(() => {
     outcomes = [both({ lossRate: 0.5, burstMs: 3000 }), both({ lossRate: 0.8 })].flatMap((flaws) =>
       Array.from({ length: IS_FULL ? 60 : 15 }, (_, at) => {

@@ -34,17 +34,18 @@ function canSpare(ring: RingState, ids: readonly number[]): boolean {
 
 /** Notes that these nodes are missing now. */
 export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
-  if (!canSpare(ring, ids)) return;
+  ring.doubtsOwnLink ||= ids.length > 0 && !canSpare(ring, ids);
+  if (ring.doubtsOwnLink) return;
   for (const id of without(ids, ring.latecomers.keys())) ring.latecomers.set(id, ring.now);
 }
 
 /** Notes the nodes that are missing, and considers those failed whose time is up. Returns true if there are any. */
 export function failLatecomers(ring: RingState): boolean {
   const { now, timers, latecomers } = ring;
-  if (isHeldTogether(ring) || ring.wasSuspect) return false;
+  if (isHeldTogether(ring)) return false;
   const missing = missingNodes(ring);
   noteLatecomers(ring, missing);
-  if (now < ring.lostAt + timers.consensusMs) return false;
+  if (ring.doubtsOwnLink || now < ring.lostAt + timers.consensusMs) return false;
   const hasHadAttempt = now - ring.failedAt >= ATTEMPT_PART * timers.tokenMs;
   const late = hasHadAttempt ? without([...latecomers.keys()], ring.failed) : [];
   const ids = missing.length > 0 ? missing : late;

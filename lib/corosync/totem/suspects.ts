@@ -35,7 +35,7 @@ function suspectsIn(ring: RingState, { members, entries }: CommitToken): [number
 export function noteSuspects(ring: RingState, token: CommitToken): void {
   const leftOut = [...ring.suspects].filter(([id]) => !token.members.includes(id));
   ring.suspects = new Map([...leftOut, ...suspectsIn(ring, token)]);
-  ring.wasSuspect ||= ring.suspects.has(ring.nodeId);
+  ring.doubtsOwnLink ||= ring.suspects.has(ring.nodeId);
   ring.visitsWithGaps = 0;
   const ours = [ring.oldRingId, ...ring.recentRings];
   ring.formerPeers = token.members.filter((_, at) =>

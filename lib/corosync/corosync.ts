@@ -237,6 +237,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     else if (name === RING_WATCH_TIMER) {
       this.out.push(...this.ringWatch.onTimeout());
       this.onVotes({ kind: "no-ring", ringId: this.cpg.activatedRingId });
+      this.ringEvents.push({ kind: "quorum-given-up" });
     } else {
       this.onSupervisor({ kind: "timer", name });
       this.onCfg({ kind: "timer", name });

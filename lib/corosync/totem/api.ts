@@ -79,6 +79,8 @@ export type TotemEvent =
   | MulticastEvent
   /** All services have synchronised in this ring: messages can use the normal queue again. */
   | { readonly kind: "sync-complete"; readonly ringId: RingId }
+  /** No ring has held this node for too long (lib/corosync/ring-watch.ts). */
+  | { readonly kind: "quorum-given-up" }
   /** Leaves the ring: sends a leave message, and accepts nothing afterwards. */
   | { readonly kind: "leave" }
   | { readonly kind: "set-timers"; readonly timers: TotemTimers }

@@ -41,6 +41,10 @@ export function noteSuspects(ring: RingState, token: CommitToken): void {
   ring.formerPeers = token.members.filter((_, at) =>
     ours.some((id) => sameRing(id, token.entries[at]!.ringId)),
   );
+  const wasLeftOut = token.members.some(
+    (id) => ring.members.includes(id) && !ring.formerPeers.includes(id),
+  );
+  ring.isReturning ||= wasLeftOut && !ring.config.hasQuorum(ring.formerPeers);
   ring.recentRings = [token.ringId, ...ring.recentRings].slice(0, RECENT_RINGS);
 }
 

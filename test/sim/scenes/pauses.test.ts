@@ -65,3 +65,40 @@ describe.each([
     },
   );
 });
+
+test.each(["new", "old"])(
+  "%s timers: a holder that returns too briefly to synchronise stops before the next starts",
+  (age) => {
+    const margins = [1, 2, 3].map((seed) => {
+      const holder = 6 + (seed % 3);
+      const stage = open(
+        `${VIP}\nlocation home vip 100: server${holder}`,
+        { nodes: 3, ...TIMERS[age] },
+        seed,
+      );
+      const { world } = stage;
+      const others = idsOf(stage).filter((id) => id !== holder);
+      const cut = () => world.network.partition(new Set([holder]), new Set(others));
+      const runUntil = (id: number, members: number): void => {
+        const { ring } = stage.node(`server${id}`).node.corosync;
+        const [before, end] = [ring.statistics.operational_entered, world.now + 20_000];
+        while (ring.statistics.operational_entered === before || ring.members.length !== members) {
+          expect(world.now).toBeLessThan(end);
+          world.run(world.now + 0.2);
+        }
+      };
+      const margin = watchMargin(stage);
+      const lossMs = world.timers.tokenMs + world.timers.consensusMs;
+      pause(stage, holder, lossMs + 300);
+      cut();
+      stage.pass(lossMs / 1000 - 1);
+      runUntil(others[0], 2);
+      world.network.heal();
+      runUntil(holder, 3);
+      cut();
+      stage.pass((3 * lossMs) / 1000);
+      return margin();
+    });
+    expect(margins.filter((one) => !(one > 0 && one < Infinity))).toEqual([]);
+  },
+);

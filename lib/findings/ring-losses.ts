@@ -117,8 +117,8 @@ function badLinkFindings(hosts: Facts["hosts"], config: CorosyncConfig): readonl
       level: agoMs < RECENT_MS ? "warning" : "notice",
       id: "bad-link",
       subjects: [name, ...others],
-      what: `the link of ${name}${address === undefined || address === name ? "" : ` (${address})`} is slow or loses packets`,
-      why: `It answered, but held up the ring, so ${listText(others, 5)} went on without it: ${timesText(count)}, last ${durationText(agoMs, "age")} ago. Look for a rate limit, a full or faulty link, or an MTU that differs along the path. The node is let in again by itself.`,
+      what: `the link of ${name}${address === undefined || address === name ? "" : ` (${address})`} has held up the ring`,
+      why: `The node answered, but its link was too slow or lost packets, so ${listText(others, 5)} went on without it: ${timesText(count)}, last ${durationText(agoMs, "age")} ago. Look for a rate limit, a full or faulty link, or an MTU that differs along the path. The node is let in again by itself.`,
       remedies: [
         {
           on: others[0]!,

@@ -38,7 +38,7 @@ test("a node that was left out is named once, unless it had paused", () => {
     return { ring: { ...ring, losses: { ...ring.losses, badLinks } } };
   };
   expect(told({ a: leftOut(2), b: leftOut(2) })).toEqual([
-    expect.stringMatching(/^warning: the link of c .*is slow or loses packets$/),
+    expect.stringMatching(/^warning: the link of c .*has held up the ring$/),
   ]);
   expect(told({ a: leftOut(60) })).toEqual([expect.stringMatching(/^notice: the link of c /)]);
   expect(told({ a: leftOut(2), c: host([{ agoMs: 2 * MINUTE, ms: 7000 }]) })).toEqual([

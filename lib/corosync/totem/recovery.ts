@@ -29,6 +29,8 @@ export function enterRecovery(ring: RingState, token: CommitToken): void {
   const { transitional, incomplete, low } = old;
   ring.transitional = transitional;
   noteSuspects(ring, token);
+  // A ring without quorum takes nothing over, and its members have to learn soon that they must stop.
+  if (!ring.config.hasQuorum(token.members)) ring.installsFrom = 0;
   ring.recoveryQueue.clear();
   ring.recovered.clear();
   if (incomplete) queueOldMessages(ring, low, highSeq);

@@ -11,6 +11,7 @@ setDefaultTimeout(COMPUTING_LIMIT_MS);
 
 test.each([
   ["fenced", "refresh rename@11"],
+  ["readme", "stop7 maintenance7@40"],
   ["fenced", "maintenance byhand manage"],
   ["moved-by-hand-in-maintenance7", "stop8 refresh@119"],
   ["moved-by-hand-in-maintenance7", "manager7 off7@212"],

@@ -113,6 +113,7 @@ export class Needless implements Judge {
     if (!isOfReplica && (this.endsCopy(sim, thing) || this.goesHome(sim, thing))) return;
     if (this.hasFailed(sim, thing) || this.losesBase(thing) || this.mayBeSecond()) return;
     if (isOfReplica && this.seemsFailed(sim)) return;
+    if (this.joinsItsUnit(sim, thing)) return;
     // The demotion was judged, and what runs with the primary follows it.
     if (!thing.isPromoted && this.demoted.has(sim)) return;
     // It cannot go on if what it needs is on such a host.
@@ -122,6 +123,18 @@ export class Needless implements Judge {
       return;
     const what = isOfReplica ? resource : thing.name;
     throw new Violation(`${what} stops on ${sim.name} needlessly`);
+  }
+
+  /** Maintenance in the middle of a move leaves the unit behind. The address has gone on, and returns to it afterwards. */
+  private joinsItsUnit(sim: SimNode, thing: Thing): boolean {
+    const { trial } = this;
+    const isLeftBehind = (unit: Thing) =>
+      unit.isUnit &&
+      follows(thing, unit.ids) &&
+      !trial.holdersOf(unit).includes(sim) &&
+      trial.holdersOf(unit).length > 0;
+    const wasInterrupted = trial.events.some(({ kind }) => kind === "maintenance");
+    return wasInterrupted && !thing.isUnit && trial.cluster.things.some(isLeftBehind);
   }
 
   /** Only the host from which a service was moved by hand could tell that this is not a second copy. */

@@ -11,6 +11,8 @@ import { type GatherReason, gatherReasons, type RingState } from "./ring-state.t
 import { isHeldTogether } from "./suspects.ts";
 
 const GOLDEN_RATIO = 1.618034;
+/** For so many join timeouts after a ring has formed, joins from before may still arrive. */
+const STALE_JOINS = 4;
 
 const emptyEntry = { ringId: { rep: 0, seq: 0 }, aru: 0, highDelivered: 0, receivedFlag: 0 };
 
@@ -95,12 +97,12 @@ export type JoinOutcome = "agreed" | "merged" | "nothing";
  * Returns whether a join considers us failed and may have been sent before our ring was formed.
  * Differs: nodes whose consensus timers run in step all consider each other failed and immediately form rings of their
  * own. If they then accepted the joins that are still arriving, they would fail each other again, round after round. A
- * node that still means it repeats its join within the join timeout.
+ * node that still means it repeats its join. The time covers the round trip of a long path.
  */
 function predatesRing(ring: RingState, join: Join): boolean {
   if (!isLaterRing(ring.ringId.seq, join.ringSeq)) return false;
   if (!join.failed.includes(ring.nodeId)) return false;
-  return ring.now - ring.formedAt < ring.timers.joinMs;
+  return ring.now - ring.formedAt < STALE_JOINS * ring.timers.joinMs;
 }
 
 export function hasOurView(ring: RingState, join: Join): boolean {

@@ -96,7 +96,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   constructor(options: CorosyncOptions) {
     this.configuration = new ActiveConfiguration(options);
     const { config, nodeId } = options;
-    this.ring = ringOf(options, (ids) => this.votes.wouldHaveQuorum(ids));
+    this.ring = ringOf(options, () => this.votes);
     this.sync = syncOf(() => this.votes.device.isAwaited);
     this.votes = new Votequorum(votesOf(options));
     this.voteServices = new VoteServices(this.votes, () => this.sync.running);

@@ -7,18 +7,18 @@ import type { ProcessClients } from "./clients.ts";
 import type { CmapService } from "./cmap/service.ts";
 import { SHUTDOWN_WAITS_KEY } from "./conf/keys.ts";
 import type { Outbox } from "./outbox.ts";
+import type { Votequorum } from "./quorum/votequorum.ts";
 import type { RingWatch } from "./ring-watch.ts";
 import { ringIdPath, timersOf } from "./settings.ts";
 import { ProcessStatistics } from "./statistics.ts";
 import { Supervisor, supervisedEnvironment } from "./supervisor.ts";
 import { SyncCore } from "./sync.ts";
-import type { TotemConfig } from "./totem/api.ts";
 import { TotemRing } from "./totem/ring.ts";
 
 /** Bytes of an MTU that the ring's two headers take. */
 const FRAME_OVERHEAD = 90;
 
-export function ringOf(options: CorosyncOptions, hasQuorum: TotemConfig["hasQuorum"]): TotemRing {
+export function ringOf(options: CorosyncOptions, votes: () => Votequorum): TotemRing {
   const { config, nodeId, storedRingSeq } = options;
   return new TotemRing({
     nodeId,
@@ -26,7 +26,8 @@ export function ringOf(options: CorosyncOptions, hasQuorum: TotemConfig["hasQuor
     ringIdPath: ringIdPath(config, nodeId),
     storedRingSeq,
     logForm: config.form,
-    hasQuorum,
+    hasQuorum: (ids) => votes().wouldHaveQuorum(ids),
+    keepsQuorum: (ids) => votes().wouldKeepQuorum(ids),
     addressOf: options.addressOf,
     ...(options.decode && { decode: options.decode }),
   });

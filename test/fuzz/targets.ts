@@ -38,6 +38,7 @@ export function bareRing(): Target {
     storedRingSeq: 0,
     logForm: "legacy",
     hasQuorum: (ids) => ids.length >= 2,
+    keepsQuorum: (ids) => ids.length >= 2,
   });
   return {
     ring: insideOf(ring),

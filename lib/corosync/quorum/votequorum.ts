@@ -150,10 +150,20 @@ export class Votequorum {
     return nodeId === 0 ? this.voters.self : this.voters.find(nodeId);
   }
 
-  /** Returns whether the votes of these nodes alone are a quorum. One that has not sent its votes yet counts with the usual one. */
+  /** Returns whether the votes of these nodes alone are a quorum. */
   wouldHaveQuorum(ids: readonly number[]): boolean {
-    const votes = ids.reduce((sum, id) => sum + (this.voters.find(id)?.votes ?? 1), 0);
-    return votes >= this.answer.quorum;
+    return this.votesOf(ids) >= this.answer.quorum;
+  }
+
+  /** The same with a tie that they would win, and with the device's vote while this node has it. */
+  wouldKeepQuorum(ids: readonly number[]): boolean {
+    const totalVotes = this.votesOf(ids) + this.device.votes;
+    return this.isEnough({ ...this.answer, totalVotes }, ids);
+  }
+
+  /** A node that has not sent its votes yet counts with the usual one. */
+  private votesOf(ids: readonly number[]): number {
+    return ids.reduce((sum, id) => sum + (this.voters.find(id)?.votes ?? 1), 0);
   }
 
   step(now: Millis, event: VotequorumInput): readonly VotequorumEffect[] {
@@ -484,11 +494,14 @@ export class Votequorum {
   }
 
   /** Returns whether these votes are a quorum, or the half that wins a tie. */
-  private isEnough({ totalVotes, quorum }: QuorumAnswer): boolean {
+  private isEnough(
+    { totalVotes, quorum }: QuorumAnswer,
+    current = this.memberships.current,
+  ): boolean {
     if (totalVotes >= quorum) return true;
     const { autoTieBreaker, autoTieBreakerNode: chosen, lastManStanding } = this.options;
     if (!autoTieBreaker) return false;
-    const { activated, current } = this.memberships;
+    const { activated } = this.memberships;
     const isPermanent = typeof chosen === "string" && !lastManStanding;
     return winsTie({
       totalVotes,

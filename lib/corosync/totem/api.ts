@@ -50,6 +50,8 @@ export interface TotemConfig {
   readonly logForm: "legacy" | "nodelist";
   /** Returns whether these nodes have quorum without any other vote. */
   readonly hasQuorum: (nodeIds: readonly number[]) => boolean;
+  /** Returns whether they keep it against all others, also by a tie breaker or the vote of a device that this node has now. */
+  readonly keepsQuorum: (nodeIds: readonly number[]) => boolean;
   /** Returns a node's address if the configuration names it; for log lines only. */
   readonly addressOf?: (nodeId: number) => string | undefined;
   /** Decodes datagrams; by default `decodeTotem`. In a simulation, all nodes share the result. */

@@ -41,10 +41,11 @@ export function noteSuspects(ring: RingState, token: CommitToken): void {
   ring.formerPeers = token.members.filter((_, at) =>
     ours.some((id) => sameRing(id, token.entries[at]!.ringId)),
   );
+  // A member that has rebooted looks the same, but takes nothing over from a side that keeps quorum.
   const wasLeftOut = token.members.some(
     (id) => ring.members.includes(id) && !ring.formerPeers.includes(id),
   );
-  ring.isReturning ||= wasLeftOut && !ring.config.hasQuorum(ring.formerPeers);
+  ring.isReturning ||= wasLeftOut && !ring.config.keepsQuorum(ring.formerPeers);
   ring.recentRings = [token.ringId, ...ring.recentRings].slice(0, RECENT_RINGS);
 }
 

@@ -66,6 +66,7 @@ export function bareEngines(
       storedRingSeq: storedSeq(node.disk.get(ringIdFile(node.id))),
       logForm,
       hasQuorum: (ids) => 2 * ids.length > world.nodes.length,
+      keepsQuorum: (ids) => 2 * ids.length > world.nodes.length,
     });
 }
 

@@ -136,3 +136,30 @@ describe.each([
     expect(powerCut(cluster, seed, (stage) => spoil(stage, idsOf(stage))).harmed).toEqual([]);
   });
 });
+
+describe("a pair on a long path, of which one host reboots just before it is left out", () => {
+  function rebooted(options, seed: number, roundTripMs: number, afterMs: number) {
+    const cluster = { nodes: 2, ...TIMERS.new, ...options };
+    const stage = open(`${VIP}\nlocation home vip 100: server6`, cluster, seed);
+    const [{ world }, peer] = [stage, stage.node("server7")];
+    impair(stage, [7], both({ delayMs: roundTripMs / 2 }));
+    stage.pass(3);
+    const since = world.now;
+    world.crash(peer);
+    world.after(afterMs, () => world.start(peer));
+    stage.pass(30);
+    return { isWhole: isWhole(stage), hasStopped: withoutQuorum(stage, since).includes("server6") };
+  }
+
+  test.each([5000, 5200, 5300])("with a device, the other keeps its quorum: %d ms", (afterMs) => {
+    expect(rebooted({ hasDevice: true }, 1, 160, afterMs)).toEqual({
+      isWhole: true,
+      hasStopped: false,
+    });
+  });
+
+  test("they do not fail each other in one ring after the other", () => {
+    const delays = Array.from({ length: 16 }, (_, at) => 4700 + 50 * at);
+    expect(delays.filter((ms) => !rebooted({ isTwoNode: true }, 1, 100, ms).isWhole)).toEqual([]);
+  });
+});

@@ -42,6 +42,7 @@ export class Bench {
       storedRingSeq,
       logForm: "nodelist",
       hasQuorum: (ids) => ids.length >= 2,
+      keepsQuorum: (ids) => ids.length >= 2,
     });
     this.post({ kind: "start" });
     this.post({ kind: "interface", up: true, address: "10.0.0.7" });

@@ -6,13 +6,12 @@
 import { limits } from "../../base/limits.ts";
 import { isLaterRing, isWithinReach, type RingSeq, ringSeqAfter } from "../../wire/ring-seq.ts";
 import type { CommitToken, Join } from "../../wire/totem.ts";
+import { noteLastToken } from "./departure.ts";
 import { ascending, isSubset, sameMembers, without } from "./membership.ts";
 import { type GatherReason, gatherReasons, type RingState } from "./ring-state.ts";
 import { isHeldTogether } from "./suspects.ts";
 
 const GOLDEN_RATIO = 1.618034;
-/** For so many join timeouts after a ring has formed, joins from before may still arrive. */
-const STALE_JOINS = 4;
 
 const emptyEntry = { ringId: { rep: 0, seq: 0 }, aru: 0, highDelivered: 0, receivedFlag: 0 };
 
@@ -21,6 +20,7 @@ export function enterGather(ring: RingState, reason: GatherReason): void {
   ring.log("debug", `entering GATHER state from ${number}(${words}).`);
   const isBeginning = ring.state !== "gather";
   if (isHeldTogether(ring)) ring.lostAt = ring.now;
+  noteLastToken(ring);
   if (ring.recoveryVisits > 0) ring.recoveryLostAt = ring.now;
   ring.recoveryVisits = 0;
   if (ring.failed.length > ring.failedCount) ring.failedAt = ring.now;
@@ -97,12 +97,12 @@ export type JoinOutcome = "agreed" | "merged" | "nothing";
  * Returns whether a join considers us failed and may have been sent before our ring was formed.
  * Differs: nodes whose consensus timers run in step all consider each other failed and immediately form rings of their
  * own. If they then accepted the joins that are still arriving, they would fail each other again, round after round. A
- * node that still means it repeats its join. The time covers the round trip of a long path.
+ * node that still means it repeats its join. No ring works over a path whose round trip is much longer than this time.
  */
 function predatesRing(ring: RingState, join: Join): boolean {
   if (!isLaterRing(ring.ringId.seq, join.ringSeq)) return false;
   if (!join.failed.includes(ring.nodeId)) return false;
-  return ring.now - ring.formedAt < STALE_JOINS * ring.timers.joinMs;
+  return ring.now - ring.formedAt < ring.timers.tokenMs / 2;
 }
 
 export function hasOurView(ring: RingState, join: Join): boolean {

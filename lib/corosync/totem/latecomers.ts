@@ -51,8 +51,5 @@ export function failLatecomers(ring: RingState): boolean {
   const ids = missing.length > 0 ? missing : late;
   if (!canSpare(ring, ids)) return false;
   ring.failed = ascending([...ring.failed, ...ids]);
-  // A node that has had the token of a recovery twice counts its time anew. This node only knows whether it may have.
-  const lastVisitAt = ring.recoveryVisits > 0 ? now : ring.recoveryLostAt;
-  ring.installsFrom = lastVisitAt + timers.tokenMs + timers.consensusMs;
   return true;
 }

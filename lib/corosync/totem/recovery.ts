@@ -8,6 +8,7 @@ import { isLaterRing } from "../../wire/ring-seq.ts";
 import type { CommitToken, Join, Mcast, OrfToken } from "../../wire/totem.ts";
 import { decodeTotem, encodeTotem, sameRing } from "../../wire/totem.ts";
 import { sendCommitToken } from "./commit.ts";
+import { earliestInstall } from "./departure.ts";
 import { mergeJoin } from "./gather.ts";
 import { companions } from "./membership.ts";
 import { isStalled } from "./progress.ts";
@@ -17,7 +18,7 @@ import { SORT_QUEUE_SLOTS } from "./sort-queue.ts";
 import { failSuspects, isHeldUp, noteSuspects } from "./suspects.ts";
 import { advanceAru, encodeDraft, isNewToken, processToken } from "./visit.ts";
 
-/** How long a rotation takes while the members only wait for a latecomer's time to end. */
+/** How long a rotation takes while the members only wait for the time of a dropped one to end. */
 const IDLE_ROTATION_MS = 16;
 
 export function enterRecovery(ring: RingState, token: CommitToken): void {
@@ -29,8 +30,7 @@ export function enterRecovery(ring: RingState, token: CommitToken): void {
   const { transitional, incomplete, low } = old;
   ring.transitional = transitional;
   noteSuspects(ring, token);
-  // A ring without quorum takes nothing over, and its members have to learn soon that they must stop.
-  if (!ring.config.hasQuorum(token.members)) ring.installsFrom = 0;
+  ring.installsFrom = earliestInstall(ring, token.members);
   ring.recoveryQueue.clear();
   ring.recovered.clear();
   if (incomplete) queueOldMessages(ring, low, highSeq);

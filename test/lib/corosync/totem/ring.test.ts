@@ -70,7 +70,7 @@ describe("membership", () => {
     bench.receive(listsUsAsFailed, 1);
     bench.post({ kind: "timer", name: "join" });
     expect(bench.sent("join")).toMatchObject([{ proc: [7, 8, 9], failed: [] }]);
-    bench.now += 4 * timers.joinMs;
+    bench.now += timers.tokenMs / 2;
     bench.receive(listsUsAsFailed, 1);
     expect(bench.sent("join")).toMatchObject([{ proc: [7, 8, 9], failed: [8] }]);
   });

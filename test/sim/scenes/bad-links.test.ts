@@ -158,8 +158,13 @@ describe("a pair on a long path, of which one host reboots just before it is lef
     });
   });
 
-  test("they do not fail each other in one ring after the other", () => {
-    const delays = Array.from({ length: 16 }, (_, at) => 4700 + 50 * at);
-    expect(delays.filter((ms) => !rebooted({ isTwoNode: true }, 1, 100, ms).isWhole)).toEqual([]);
-  });
+  test.each([100, 250])(
+    "they do not fail each other in one ring after the other: %d ms",
+    (roundTripMs) => {
+      const delays = Array.from({ length: 16 }, (_, at) => 4700 + 50 * at);
+      expect(
+        delays.filter((ms) => !rebooted({ isTwoNode: true }, 1, roundTripMs, ms).isWhole),
+      ).toEqual([]);
+    },
+  );
 });

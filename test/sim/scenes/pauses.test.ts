@@ -102,3 +102,29 @@ test.each(["new", "old"])(
     expect(margins.filter((one) => !(one > 0 && one < Infinity))).toEqual([]);
   },
 );
+
+test.each([2000, 3000, 4000])(
+  "a holder that is cut off as another host joins, and is back for an instant after %d ms, stops in time",
+  (afterMs) => {
+    const stage = open(`${VIP}\nlocation home vip 100: server7`, { nodes: 5, ...TIMERS.new }, 1);
+    const { world } = stage;
+    const cut = () => world.network.partition(new Set([7]), new Set([6, 8, 9, 10]));
+    const untilGathering = (name: string): void => {
+      const count = () => stage.node(name).node.corosync?.ring.statistics.gather_entered ?? 0;
+      const [before, end] = [count(), world.now + 1000];
+      while (count() <= before && world.now < end) world.run(world.now + 0.05);
+      expect(count()).toBeGreaterThan(before);
+    };
+    world.crash(stage.node("server10"));
+    stage.pass(12);
+    const margin = watchMargin(stage);
+    world.start(stage.node("server10"));
+    cut();
+    world.run(world.now + afterMs);
+    world.network.heal();
+    untilGathering("server7");
+    cut();
+    stage.pass(16);
+    expect(margin()).toBeWithin(0, Infinity);
+  },
+);

@@ -106,7 +106,7 @@ function fenced({ lab }: MarkerCluster): readonly string[] {
 
 /** Notes each figure in `outcome` as soon as it is known, and before each step what its failure would mean. */
 async function play(cluster: MarkerCluster, effort: Effort, outcome: Outcome): Promise<void> {
-  outcome.failure = "did not form";
+  outcome.failure = "did not start";
   await form(cluster);
   await Bun.sleep(CALM_MS);
   outcome.idle = 100 * (await idleUsage(cluster.lab, effort.idleSeconds)).cpuSeconds;

@@ -83,7 +83,13 @@ export async function live(lab: Lab): Promise<void> {
       "sed -i 's/^quorum {/&\\n\\texpected_votes_tracking: 1/' /etc/corosync/corosync.conf",
     );
   }
-  await startNodes(lab);
+  // One after the other: the history has no record of members that have all been there from its beginning.
+  await startNodes(lab, [HOST]);
+  await succeeds(lab, `crm_mon -1 | grep 'Online:.* ${HOST}'`);
+  await startNodes(
+    lab,
+    lab.hosts.filter((host) => host !== HOST),
+  );
   await allOnline(lab, HOST);
   await lab.must(HOST, `crm configure <<'END'\n${CONFIGURATION}\nEND`);
   await succeeds(

@@ -5,12 +5,12 @@
 
 import type { Core } from "../../lib/base/core.ts";
 import { isRejection } from "../../lib/base/error.ts";
-import { NEW_CLUSTER_TIMERS } from "../../lib/corosync/conf/new-cluster.ts";
 import type { PacemakerdEffect } from "../../lib/pacemaker/manager/api.ts";
 import { GroupPort } from "../../lib/pacemaker/manager/group-port.ts";
 import { decodeMessage } from "../../lib/pacemaker/manager/message-codec.ts";
 import type { SimNode } from "../../lib/simulator/sim-node.ts";
 import { DEVICE, Stage } from "./scenes/stage.ts";
+import { TIMERS } from "./timers.ts";
 
 export interface Traffic {
   messages: number;
@@ -37,12 +37,6 @@ export interface RoundCosts {
   /** Seconds from the power cut until a member is told to fence. */
   readonly fencingAfter: number;
 }
-
-const { token: tokenMs, ...otherTimers } = NEW_CLUSTER_TIMERS;
-const TIMERS = {
-  tokenMs,
-  totem: Object.entries(otherTimers).map(([key, value]) => `${key}: ${value}`),
-};
 
 function threadMs(): number {
   const { user, system } = process.threadCpuUsage();
@@ -118,7 +112,7 @@ export class MeteredCluster {
 
   constructor(private readonly nodes: number) {
     this.primitives = Array.from({ length: 2 * nodes }, (_, at) => `r${at}`);
-    this.stage = new Stage({ nodes, transport: "knet", ...TIMERS }, 1);
+    this.stage = new Stage({ nodes, transport: "knet", ...TIMERS.new }, 1);
     const { world } = this.stage;
     for (const sim of world.nodes) {
       this.meter.watch(sim, sim === world.nodes[0]);

@@ -23,8 +23,10 @@ describe.each([3, 8])("the loss of one of %d hosts, and its return", (nodes) => 
   test("each host adds the same number of messages, and no plan", () => {
     const { loss, join } = costs;
     expect(loss.total.messages).toBeLessThanOrEqual(10 * nodes + 1);
-    expect(join.total.messages).toBeLessThanOrEqual(13 * nodes + 10);
-    expect([loss.plans, join.plans]).toEqual([1, 2]);
+    expect(loss.plans).toBe(1);
+    // A corosync that is in the ring before its manager has started costs another round, with its plan.
+    expect(join.total.messages).toBeLessThanOrEqual(18 * nodes + 10);
+    expect(join.plans).toBeWithin(2, 4);
   });
 
   test("statements and histories take about one datagram each", () => {
@@ -38,7 +40,7 @@ describe.each([3, 8])("the loss of one of %d hosts, and its return", (nodes) => 
 
   test("only the newcomer reads the donor's CIB, and only its history is read", () => {
     expect(timesParsed("the donor's CIB")).toBe(1);
-    // It has had a round alone before.
-    expect(timesParsed("a member's history")).toBe(nodes + 1);
+    // It may have had a round alone before.
+    expect(timesParsed("a member's history")).toBeWithin(nodes, nodes + 2);
   });
 });

@@ -94,13 +94,17 @@ location home db 100: far`,
   },
 );
 
-test("a majority does not fence itself because a second loss delays its ring", () => {
-  const stage = Stage.open(`${DEVICE}\nproperty no-quorum-policy=suicide\n${WEB}`, { nodes: 5 });
-  stage.event(() => stage.world.crash(stage.node("server9")));
-  stage.pass(4);
-  stage.world.crash(stage.node("server10"));
-  stage.untilLogged("No ring can be formed");
-  stage.pass(40);
-  expect(fenced(stage).toSorted()).toEqual(["server10", "server9"]);
-  expect(stage.hostsOf("web")).toBe("server7");
-});
+test.each([false, true])(
+  "a majority does not fence itself after a second loss; a pause delays its ring: %p",
+  (pauses) => {
+    const stage = Stage.open(`${DEVICE}\nproperty no-quorum-policy=suicide\n${WEB}`, { nodes: 5 });
+    stage.event(() => stage.world.crash(stage.node("server9")));
+    stage.pass(4);
+    stage.world.crash(stage.node("server10"));
+    if (pauses) stage.world.freezeCorosync(stage.node("server8"), 5000);
+    stage.pass(45);
+    expect(stage.count("No ring can be formed") > 0).toBe(pauses);
+    expect(fenced(stage).toSorted()).toEqual(["server10", "server9"]);
+    expect(stage.hostsOf("web")).toBe("server7");
+  },
+);

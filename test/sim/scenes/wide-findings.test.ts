@@ -230,7 +230,8 @@ test("the status is stale while one corosync after the other holds up the ring, 
   const [held, usual] = [1, 2].map(() => Stage.open(`${DEVICE}\n${WEB}`, { tokenMs: 3000 }));
   for (const stage of [held, usual]) {
     stage.world.crash(stage.node("server8"));
-    stage.pass(0.5);
+    // By then the token is lost, so that the message waits.
+    stage.pass(1.2);
     stage.attribute("server6", "server6", "a", "1");
   }
   held.world.freezeCorosync(held.node("server6"), 6000);

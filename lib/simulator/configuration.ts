@@ -55,6 +55,8 @@ export interface WorldOptions {
   readonly remoteHosts?: readonly string[];
   /** There is a quorum device; with the algorithm ffsplit, unless `cluster` has settings for it. */
   readonly hasDevice?: boolean;
+  /** Further lines of the section `device`. */
+  readonly deviceLines?: readonly string[];
   /** Resources of the class `systemd` are units of a simulated systemd. Otherwise `Agents` plays them like any other agent. */
   readonly hasSystemd?: boolean;
   /** Managers share work that all of them do alike. Nothing else changes, but then a mistake that only one of them makes does not show. */
@@ -113,7 +115,10 @@ export function configurationText(
   ];
   const waits = `  wait_for_all: ${options.waitsForAll === true ? 1 : 0}`;
   const two = isTwoNode === true ? ["  two_node: 1", waits] : [];
-  const device = hasDevice === true ? ["  device {", "    model: net", "    votes: 1", "  }"] : [];
+  const device =
+    hasDevice === true
+      ? ["  device {", "    model: net", "    votes: 1", ...(options.deviceLines ?? []), "  }"]
+      : [];
   const expected = options.expectedVotes ? [`  expected_votes: ${options.expectedVotes}`] : [];
   const quorum = [
     "quorum {",

@@ -1,11 +1,23 @@
 /** The two sets of timers that clusters have without `quorate failover`, as options of a world. */
-import { NEW_CLUSTER_TIMERS } from "../../lib/corosync/conf/new-cluster.ts";
+import { configOf } from "../../lib/control/command/conf-file.ts";
+import {
+  NEW_CLUSTER_TIMERS,
+  newClusterConfiguration,
+} from "../../lib/corosync/conf/new-cluster.ts";
+import { deviceEntries } from "../../lib/corosync/failover.ts";
 
 const { token, ...others } = NEW_CLUSTER_TIMERS;
+const text = newClusterConfiguration("sim", { name: "server6", addresses: ["172.25.12.6"] });
+const linesOf = (entries: object): string[] =>
+  Object.entries(entries).map(([key, value]) => `${key}: ${value}`);
 
 export const TIMERS = {
-  /** Those that `quorate init` writes. */
-  new: { tokenMs: token, totem: Object.entries(others).map(([key, value]) => `${key}: ${value}`) },
+  /** Those that `quorate init` and `quorate qdevice` write. */
+  new: {
+    tokenMs: token,
+    totem: linesOf(others),
+    deviceLines: linesOf(deviceEntries(configOf({ path: "", text }))),
+  },
   /** corosync's defaults, which apply to a file without timers. */
   old: { tokenMs: 3000, totem: [] },
 };

@@ -14,6 +14,8 @@ const PARTS = IS_FULL
   : [0.3, 0.55, 0.9];
 /** From the end of the pause. */
 const CUT_AFTER_MS = IS_FULL ? [-1, 0.3, 1, 3, 60] : [-1, 1];
+/** Once the token has gone round again, it is a cut like any other, for which `takeover-delay` has only the time of the stop. */
+const leastS = (afterMs: number): number => (afterMs < 60 ? 0.2 : 0);
 const CUTS = {
   "cut off": { inwards: true, outwards: true },
   deaf: { inwards: true, outwards: false },
@@ -61,7 +63,9 @@ describe.each([
         ...one,
         marginS: marginS(options, seed + 1, one.part, one.afterMs, CUTS[cut]),
       }));
-      expect(margins.filter((one) => !(one.marginS >= 0.2 && one.marginS < Infinity))).toEqual([]);
+      expect(
+        margins.filter((one) => !(one.marginS >= leastS(one.afterMs) && one.marginS < Infinity)),
+      ).toEqual([]);
     },
   );
 });

@@ -38,34 +38,52 @@ function load(hosts: Hosts): Bun.Subprocess[] {
   );
 }
 
-describe.skipIf(skip !== undefined).each(RINGS)(
-  "%j, of which node %d has the link",
-  (kinds, bad) => {
-    const cases = Object.keys(FLAWS).flatMap((flaw) =>
-      ["secure", "udpu"].flatMap((transport) =>
-        Object.keys(TIMERS).map((age) => [flaw, transport, age]),
-      ),
-    );
-    test.concurrent.each(cases)("it %s, over %s with %s timers", async (flaw, transport, age) => {
-      const hosts = new Hosts(3, transport, { patient: false });
-      let peers: Bun.Subprocess[] = [];
-      try {
-        // A ring that spins at real-time priority would leave no processor for the others.
-        const system = "system {\n  sched_rr: no\n}\n";
-        hosts.prepare(hosts.configuration.replace(/ *token: \d+/, TIMERS[age]) + system);
-        for (const [at, kind] of kinds.entries()) hosts.start(at + 1, kind);
-        for (const host of [1, 2, 3]) await hosts.untilVotes(host, 3);
-        const healthy = [1, 2, 3].filter((host) => host !== bad);
-        const before = healthy.map((host) => hosts.log(host).length);
-        hosts.impair(bad, FLAWS[flaw]);
-        peers = load(hosts);
-        await Bun.sleep(WATCH_MS);
-        const logs = healthy.map((host, at) => hosts.log(host).slice(before[at]));
-        expect(logs.filter((log) => log.includes("non-primary"))).toEqual([]);
-      } finally {
-        for (const peer of peers) peer.kill();
-        await hosts.close();
-      }
+/** Returns the logs of the healthy hosts that have lost their quorum. */
+async function stopped(
+  kinds,
+  bad: number,
+  [flaw, transport, age]: readonly string[],
+): Promise<string[]> {
+  const hosts = new Hosts(3, transport, { patient: false });
+  let peers: Bun.Subprocess[] = [];
+  try {
+    // A ring that spins at real-time priority would leave no processor for the others.
+    const system = "system {\n  sched_rr: no\n}\n";
+    hosts.prepare(hosts.configuration.replace(/ *token: \d+/, TIMERS[age]) + system);
+    for (const [at, kind] of kinds.entries()) hosts.start(at + 1, kind);
+    for (const host of [1, 2, 3]) await hosts.untilVotes(host, 3);
+    const healthy = [1, 2, 3].filter((host) => host !== bad);
+    const before = healthy.map((host) => hosts.log(host).length);
+    hosts.impair(bad, FLAWS[flaw]);
+    peers = load(hosts);
+    await Bun.sleep(WATCH_MS);
+    const logs = healthy.map((host, at) => hosts.log(host).slice(before[at]));
+    return logs.filter((log) => log.includes("non-primary"));
+  } finally {
+    for (const peer of peers) peer.kill();
+    await hosts.close();
+  }
+}
+
+/** The original takes a link of knet down for seconds after two lost pings. */
+const KNOWN_BUG = ["loses a fifth", "secure", "old"];
+const CASES = Object.keys(FLAWS)
+  .flatMap((flaw) =>
+    ["secure", "udpu"].flatMap((transport) =>
+      Object.keys(TIMERS).map((age) => [flaw, transport, age]),
+    ),
+  )
+  .filter((one) => one.join() !== KNOWN_BUG.join());
+
+describe.skipIf(skip !== undefined)("one bad link", () => {
+  describe.each(RINGS)("%j, of which node %d has it", (kinds, bad) => {
+    test.concurrent.each(CASES)("it %s, over %s with %s timers", async (flaw, transport, age) => {
+      expect(await stopped(kinds, bad, [flaw, transport, age])).toEqual([]);
     });
-  },
-);
+  });
+
+  test.failing("Beside the original corosync, a lossy link can cost healthy nodes their quorum", async () => {
+    const all = await Promise.all(RINGS.map(([kinds, bad]) => stopped(kinds, bad, KNOWN_BUG)));
+    expect(all.flat()).toEqual([]);
+  });
+});

@@ -78,6 +78,7 @@ const CASES = Object.keys(FLAWS)
   )
   .filter((one) => one.join() !== KNOWN_BUG.join());
 
+// It needs namespaces, nftables and Debian's corosync. What is missing has been printed above.
 describe.skipIf(skip !== undefined)("one bad link", () => {
   describe.each(RINGS)("%j, of which node %d has it", (kinds, bad) => {
     test.concurrent.each(CASES)("it %s, over %s with %s timers", async (flaw, transport, age) => {

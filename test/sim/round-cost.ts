@@ -34,7 +34,7 @@ export class Cost {
 export interface RoundCosts {
   readonly loss: Cost;
   readonly join: Cost;
-  /** Seconds from the power cut until a member is told to fence. */
+  /** Seconds from the power cut until fencing is requested. */
   readonly fencingAfter: number;
 }
 

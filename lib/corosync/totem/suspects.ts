@@ -1,11 +1,11 @@
 /**
  * Leaves out a member that holds up a new ring (PROTOCOL.md "Bad links"). Recovery ends only when all members have all messages of the
- * old ring. Over a link that is slow, or loses large packets, that can take for ever, although joins and tokens get through.
+ * old ring. Over a link that is slow, or loses large packets, that can take forever, although joins and tokens get through.
  *
  * The commit token tells up to which message each member has received everything. Members with good links soon agree on that number.
  * So if a majority has the same one, the others are suspects: they cannot receive, or nobody receives from them. All members read the
  * same token, so a suspect knows that it is one, and gives up quorum in time (lib/corosync/ring-watch.ts).
- * Differs: the originals wait for such a member for ever.
+ * Differs: the originals wait for such a member forever.
  */
 import { type CommitToken, type OrfToken, sameRing } from "../../wire/totem.ts";
 import { ascending, isSubset, without } from "./membership.ts";

@@ -63,7 +63,7 @@ async function form(cluster: MarkerCluster): Promise<void> {
   };
   await until("all hosts are online", limitMs, isWhole, undefined, LOOK_MS);
   await cluster.ignoreLoad();
-  // The time that the lab needs to boot a host is no part of a failover.
+  // The time that the lab needs to boot a host is not part of a failover.
   await cluster.run("crm_attribute --name stonith-action --update off");
   await cluster.run("crm_attribute --type rsc_defaults --name resource-stickiness --update 100");
   const count = RESOURCES_PER_HOST * lab.hosts.length;

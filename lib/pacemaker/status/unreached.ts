@@ -6,8 +6,8 @@
 import { attr, child, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { addActive } from "./active.ts";
-import { isKnownDown } from "./activity.ts";
-import { AgentRc, OpStatus, parseOperation } from "./history.ts";
+import { isKnownDown, mayBePromoted, wasSeenPromoted } from "./activity.ts";
+import { OpStatus, parseOperation } from "./history.ts";
 import { findOwner } from "./history-owner.ts";
 import { holdsOf } from "./holds.ts";
 import { HOST, readRemoteState } from "./node-state.ts";
@@ -57,11 +57,11 @@ export function awaitsProbe(history: XmlElement): boolean {
   return attr(history, WAS_ACTIVE) !== undefined && isUnprobed(history);
 }
 
+/** An instance whose role no result shows is only "Started". */
 function lastRole(resource: MutableResource, history: XmlElement): Role {
   if (!topOf(resource).promotable || isUnprobed(history)) return Role.started;
-  const last = history.children.map(parseOperation).find(({ id }) => id.endsWith("_last_0"));
-  const isPromoted = last?.task === "promote" || last?.rc === AgentRc.promoted;
-  return isPromoted ? Role.promoted : Role.unpromoted;
+  if (wasSeenPromoted(history)) return Role.promoted;
+  return mayBePromoted(history) ? Role.started : Role.unpromoted;
 }
 
 function readState(reader: StatusReader, node: MutableNode, state: XmlElement): void {

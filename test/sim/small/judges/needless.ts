@@ -54,6 +54,8 @@ export class Needless implements Judge {
 
   striking(event: SmallEvent): void {
     const { agents, nodes } = this.trial.world;
+    // A minority can last for less than a tick.
+    this.noteMinority();
     // What runs on a host after its start has nothing to do with its end before.
     if (event.kind === "boot") {
       const hasEnded = ({ kind, hosts }: SmallEvent) =>
@@ -245,7 +247,10 @@ export class Needless implements Judge {
   private noteMinority(): void {
     const { world, cluster } = this.trial;
     if (cluster.acceptsSplit) return;
-    if (!this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind))) return;
+    // A fencing is no event, and can leave the rest without a majority too.
+    const isAnyOff = world.nodes.some(({ bootedAt }) => bootedAt === undefined);
+    const mayLackVotes = this.events.some(({ kind }) => GRAVE.test(kind) || ORDERLY.test(kind));
+    if (!isAnyOff && !mayLackVotes) return;
     // A manager that has crashed is back in a moment.
     const majority = inMajority(
       world,

@@ -107,6 +107,8 @@ function cut(name: string, hosts: readonly number[], links: readonly number[][])
     isPossible: ({ world }) => links.some(([from, to]) => areLinked(world, from, to)),
     happen: (trial) => {
       for (const [from, to] of links) trial.world.network.cutOneWay(from, to);
+      // The ring still delivers for a moment, but not to all.
+      trial.step();
       trial.expect();
     },
   };
@@ -281,7 +283,7 @@ export const REFRESH = command("refresh", (trial, desk) => {
   const { nodes, resources } = trial.statusOn(desk);
   const leaves = resources.flatMap(leavesOf).filter(({ fenceDevice }) => !fenceDevice);
   for (const node of nodes.filter(({ online }) => online)) {
-    trial.failures.cleanedUp(node.name);
+    trial.failures.cleanedUp(node.name, desk);
     for (const id of new Set(leaves.map(({ name }) => name)))
       trial.stage.workload.cleanUp(desk, node, id);
   }

@@ -9,7 +9,7 @@ import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { isProbing } from "../audits/interference.ts";
 import type { Cluster, Thing } from "./clusters.ts";
 import type { SmallEvent } from "./events.ts";
-import { works } from "./hosts.ts";
+import { areLinked, works } from "./hosts.ts";
 import type { Trial } from "./trial.ts";
 
 interface Fault {
@@ -40,6 +40,7 @@ export class AgentFailures {
 
   /** The failed stops that have been neither cleaned up nor tried again. */
   private stuck: Failure[] = [];
+  private readonly cleaned = new Set<Failure>();
 
   /** When a failure has last begun or ended. */
   lastAt = 0;
@@ -87,9 +88,20 @@ export class AgentFailures {
     return own.length >= THRESHOLD || own.some(({ action }) => /^(start|stop)$/.test(action));
   }
 
-  cleanedUp(host: string): void {
+  /** Returns whether a host is stuck, and no administrator has tried to clean that up. */
+  isLeftStuck(sim: SimNode, thing: Thing): boolean {
+    const isCleaned = this.stuck.some((one) => one.sim === sim && this.cleaned.has(one));
+    return this.isStuck(sim, thing) && !isCleaned;
+  }
+
+  /** A host that is cut off does not hear of it, and stays stuck. */
+  cleanedUp(host: string, desk: SimNode): void {
     const isUnderWay = ({ sim }: Failure) => this.doomed.values().some((one) => one.sim === sim);
-    this.stuck = this.stuck.filter((one) => one.sim.name !== host || isUnderWay(one));
+    for (const one of this.stuck)
+      if (one.sim.name === host && !isUnderWay(one)) this.cleaned.add(one);
+    const hears = ({ sim }: Failure) =>
+      sim.name === host && areLinked(this.trial.world, desk.id, sim.id);
+    this.stuck = this.stuck.filter((one) => !(this.cleaned.has(one) && hears(one)));
   }
 
   isArmed({ thing, action }: Fault): boolean {

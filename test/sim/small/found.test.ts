@@ -98,16 +98,12 @@ test.each([
   ["unmanaged-holder-cut-off-in-refresh", "manage rename manager8@336 manager6@36 manager8@438"],
   ["pair", "restart hangstart@22 corosync7@6722"],
   ["hanging-stop", "cut7 repair@10535 failmonitor off7@35"],
+  ["fenced", "disable longpause6@16 manager8@100 manager7@74 rename@1000"],
+  ["hanging-stop", "failmonitor manager7@51 cut7 refresh@12"],
+  ["ordered", "longpause7 maintenance7@15 cut7 manage@71"],
+  ["readme", "maintenance7 cut7 manage@71"],
+  ["replicated", "pause6 disable unmanage@118 manager7@468 maintenance7@3164 stop7"],
+  ["migration", "corosync6 stop8 boot8@39"],
+  ["promotable", "hangstop standby6@2118 pause7"],
+  ["unmanaged-holder-cut-off", "off6 stop8 repair@2014 boot8@1092 stop8 boot6@40"],
 ])("no judge objects to %s, %s", judged);
-
-test.failing("A resource that is deleted while all managers are new can keep running", () =>
-  judged("fenced", "disable longpause6@16 manager8@100 manager7@74 rename@1000"));
-
-test.failing("A cleanup while a host is cut off can start a service whose stop has failed there", () =>
-  judged("hanging-stop", "failmonitor manager7@51 cut7 refresh@12"));
-
-test.failing("A host that is cut off just before its maintenance ends keeps its services", () =>
-  judged("ordered", "longpause7 maintenance7@15 cut7 manage@71"));
-
-test.failing("A primary whose demotion was interrupted can show as unpromoted", () =>
-  judged("replicated", "pause6 disable unmanage@118 manager7@468 maintenance7@3164 stop7"));

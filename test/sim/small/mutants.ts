@@ -258,6 +258,22 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     where: ["moved-by-hand-in-maintenance", /^stop8/, /^manage$/],
     violation: /the database is on server7 and server8/,
   },
+  {
+    name: "a lost node is judged by the changes that it has confirmed",
+    ...edit("wiring/replica", "this.earlier.of(nodeId)", "[]"),
+    where: ["readme-in-maintenance7", /^cut7$/, /^manage@/],
+    violation: /the address is on/,
+  },
+  {
+    name: "a clean-up ends no claim before its node has heard of it",
+    ...edit(
+      "decisions/doubts/doubts",
+      "else if (isGivenUp) this.claims.end(node, id)",
+      "else if (ends) this.claims.end(node, id)",
+    ),
+    where: ["blocked-by-failed-stop", /^cut7$/, /^refresh/],
+    violation: /the database (is|stays) on/,
+  },
 ];
 
 async function hunt({ where, violation }: TakenBack): Promise<void> {

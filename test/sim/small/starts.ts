@@ -57,6 +57,24 @@ export const STARTS: readonly Start[] = [
     events: /^(manager[68]|manage$|repair|rename|delete)/,
   },
   ...["maintenance", "maintenance7", "unmanage"].map((begin) => ({
+    name: `readme-in-${begin}`,
+    cluster: README,
+    prepared: begin,
+    events: /^((off|cut|manager|longpause)7$|cut[68]to7|manager6|manage$)/,
+  })),
+  {
+    name: "returning-after-maintenance",
+    cluster: README,
+    prepared: "maintenance7 cut7 manage",
+    events: /^((off|cut|manager)7$|repair)/,
+  },
+  {
+    name: "blocked-by-failed-stop",
+    cluster: UNFENCED,
+    prepared: "hangstop failmonitor manager7@51",
+    events: /^((off|cut|manager|longpause)7$|manager6|refresh)/,
+  },
+  ...["maintenance", "maintenance7", "unmanage"].map((begin) => ({
     name: `moved-by-hand-in-${begin}`,
     cluster: FENCED,
     prepared: `${begin} byhand`,

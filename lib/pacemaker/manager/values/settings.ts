@@ -123,7 +123,7 @@ function dependsOnTime(node: XmlElement): boolean {
 
 /** Keeps what it has read until the configuration or a date rule changes it. */
 class Cached<Value> {
-  private last: { value: Value; isValid(doc: CibDoc, time: LocalInstant): boolean } | undefined;
+  last: { value: Value; isValid(doc: CibDoc, time: LocalInstant): boolean } | undefined;
 
   constructor(private readonly read: (doc: CibDoc, now: Instant) => Timed<Value>) {}
 
@@ -160,6 +160,14 @@ export class Settings {
   private readonly cachedResources = new Cached(timedResources);
 
   constructor(private readonly source: SettingsSource) {}
+
+  /** Returns the settings of another CIB. What is known of ours is not read again, as long as it holds for that one. */
+  of(doc: CibDoc): Settings {
+    const other = new Settings({ doc, instant: () => this.source.instant() });
+    other.cachedOptions.last = this.cachedOptions.last;
+    other.cachedResources.last = this.cachedResources.last;
+    return other;
+  }
 
   /** The same object for as long as no setting can have changed. */
   get options(): Options {

@@ -256,3 +256,16 @@ export function hasFailure({ children }: XmlElement): boolean {
 export function hasFailures(doc: CibDoc, id: string): boolean {
   return historiesOf(nodeState(doc, id)).some(hasFailure);
 }
+
+/** Returns the transient attributes `maintenance` of these nodes. */
+export const switchesIn = memoized((states: readonly XmlElement[]): readonly string[] =>
+  states.flatMap((state) => {
+    const value = attributesIn(state).get("maintenance");
+    return value === undefined ? [] : `${idOf(state)}=${value}`;
+  }),
+);
+
+/** Returns whether a change of the status may have begun or ended the maintenance of a node. */
+export function hasSwitched(before: CibDoc, after: CibDoc): boolean {
+  return switchesIn(nodeStates(before)).join() !== switchesIn(nodeStates(after)).join();
+}

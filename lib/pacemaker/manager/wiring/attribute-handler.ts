@@ -13,7 +13,7 @@ import type {
   AttributeUpdate,
   ClearFailure,
 } from "../values/messages.ts";
-import { type NodeName, transientAttributes } from "../values/status-section.ts";
+import { hasSwitched, type NodeName, transientAttributes } from "../values/status-section.ts";
 import type { InstructionHandler } from "./instruction-handler.ts";
 
 /** These attributes concern neither alerts nor plans. */
@@ -65,6 +65,7 @@ export class AttributeHandler {
     }
     if (!isChanged) return;
     if (message.kind === "attribute" && OWN_REPORTS.includes(message.name)) return;
+    if (hasSwitched(before, state.doc)) this.parts.earlier.add(before);
     this.report(node, before);
     // A node that the plan takes down is expected to lose its attributes.
     if (controller.running.last?.engine.isDownExpected(node.id)) return;

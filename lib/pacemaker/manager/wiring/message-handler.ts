@@ -44,6 +44,7 @@ import { isOnlyAttributes } from "../values/identity/authors.ts";
 import type { ClockMessage, Message, MessageOf, Request } from "../values/messages.ts";
 import {
   hasFailures,
+  hasSwitched,
   type NodeName,
   nodeState,
   withLrm,
@@ -243,6 +244,7 @@ export class MessageHandler {
         this.parts.durable.acceptedWithoutQuorum(versionText(applied.doc.version), by);
       }
       this.parts.durable.changed();
+      this.parts.earlier.add(before, this.parts.durable.changes);
       this.controller.pacing.configurationChanged();
       this.configurationChanged(request, [before, doc], node, own);
     }
@@ -252,6 +254,8 @@ export class MessageHandler {
     this.controller.doubts.unmanaged.update();
     this.restoreOwnState(request.op);
     const tickets = ticketChanges(before, doc);
+    const isSwitch = tickets.length > 0 || hasSwitched(before, doc);
+    if (isSwitch && !applied.configurationChanged) this.parts.earlier.add(before);
     const { user, client } = request;
     for (const one of tickets)
       this.parts.recorder.ticket({ ...one, user, client, node: node.uname });
@@ -343,6 +347,7 @@ export class MessageHandler {
     const history = state && child(state, "lrm");
     if (nodeId === this.context.config.nodeId && history) this.parts.executor.published(history);
     this.membership.published.add(nodeId);
+    this.controller.doubts.claims.published(node);
     this.controller.inFlight.replace(nodeId, message.inFlight);
     if (this.membership.isSettled) this.controller.doubts.migrations.learn();
     const { load, cores, actionLimit } = message;
@@ -441,6 +446,7 @@ export class MessageHandler {
         withLrm(doc, node, (lrm) => withoutHistory(lrm, resource, entry));
       this.state.change(message, [node.id, node.uname], edit, "cib_delete");
     }
+    if (message.entry === "") this.controller.doubts.claims.historyDeleted(node, message.resource);
     takeDeletion(this.controller, nodeId, message.key);
     this.parts.door.controller.onExecutorDone(message.key);
   }

@@ -26,6 +26,7 @@ import { Backlog } from "../replication/backlog.ts";
 import { modifyCib } from "../replication/cib/apply.ts";
 import { Durable } from "../replication/cib/durable.ts";
 import { FirstMeeting } from "../replication/cib/first-meeting.ts";
+import { EarlierCibs } from "../replication/earlier-cibs.ts";
 import { Isolation } from "../replication/isolation.ts";
 import { Divergence } from "../replication/protocol/divergence.ts";
 import { Lineage } from "../replication/protocol/lineage.ts";
@@ -85,6 +86,7 @@ export class Replica {
   readonly isolation: Isolation;
   readonly departure: Departure;
   readonly state: ReplicatedState;
+  readonly earlier: EarlierCibs;
   private readonly messageHandler: MessageHandler;
   private readonly round: Round;
   readonly inbox: Inbox;
@@ -136,6 +138,7 @@ export class Replica {
     );
     this.fencer = this.newFencer();
     this.silence = new Silence(context, membership);
+    this.earlier = new EarlierCibs(context, membership, this.durable.ballot, this.silence);
     this.staleness = new Staleness(context, membership, this.silence);
     this.isolation = new Isolation(context, {
       needsRing: () => context.reported?.quorate === false || this.departure.isLeaving,
@@ -373,7 +376,8 @@ export class Replica {
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);
     const { claims, unmanaged } = this.controller.doubts;
-    claims.roundBegins(this.standings.roundBegins());
+    const earlierOf = (nodeId: number): readonly CibDoc[] => this.earlier.of(nodeId);
+    claims.roundBegins(this.standings.roundBegins(earlierOf), earlierOf);
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
@@ -391,6 +395,7 @@ export class Replica {
     const shift = timekeeper.shiftOf(this.config.nodeId);
     for (const one of [this.executor, ...this.remotes.executors]) one.shiftTimes(shift);
     this.state.set("cib_replace", doc);
+    this.earlier.roundEnded();
     this.controller.doubts.claims.roundEnded();
     this.controller.doubts.unmanaged.roundEnded();
     this.controller.doubts.migrations.roundEnded(membership);

@@ -193,7 +193,8 @@ export class Member {
     const { names, joined } = membership;
     membership.configuration(event);
     const { claims } = this.doubts;
-    claims.roundBegins(standings.roundBegins());
+    const noEarlier = () => [];
+    claims.roundBegins(standings.roundBegins(noEarlier), noEarlier);
     const own = claims.stated;
     for (const from of event.members) {
       const uname = NAMES[from.nodeId];

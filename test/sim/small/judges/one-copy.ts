@@ -117,7 +117,7 @@ export class OneCopy implements Judge {
     const { now, nodes } = world;
     for (const sim of nodes) {
       const isStarting = now < (this.restartsBy.get(sim) ?? NEVER);
-      const isStuck = cluster.things.some((thing) => failures.isStuck(sim, thing));
+      const isStuck = cluster.things.some((thing) => failures.isLeftStuck(sim, thing));
       if (sim.node.isManagerHeld || isStarting || isStuck) this.unableAt.set(sim, now);
       if (!sim.node.isManagerHeld) this.ranAt.set(sim, now);
       if (this.trial.has("manager", sim) && sim.systemd.isChanging) this.guessedAt = now;

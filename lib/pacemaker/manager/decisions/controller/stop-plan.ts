@@ -5,17 +5,17 @@
 import { Exit } from "../../../../base/exit.ts";
 import { idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../../cib/schema.ts";
-import { addResourceMeta, metaName, ON_NODE, ON_NODE_ID } from "../../../scheduler/graph/meta.ts";
+import { metaName, ON_NODE, ON_NODE_ID } from "../../../scheduler/graph/meta.ts";
 import type { GraphAction, Synapse } from "../../../scheduler/graph/model.ts";
-import { isKnownDown, lastEntry } from "../../../status/activity.ts";
+import { isKnownDown, lastEntry, wasSeenPromoted } from "../../../status/activity.ts";
 import { dependenciesIn, type StopSequence } from "../../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
-import { defineOperation } from "../../../status/operations.ts";
 import type { Operation, ResourceState } from "../../../status/state.ts";
 import { topOf, withoutInstance } from "../../../status/tree.ts";
 import { historiesOf } from "../../../status/unreached.ts";
 import { agentOf } from "../../members/activity.ts";
 import type { Context } from "../../members/context.ts";
+import { configuredAttributes } from "../../replication/claims/configured-launch.ts";
 import { hostOf, remoteName, remoteStates } from "../../replication/remote/state.ts";
 import { type NodeName, nodeState } from "../../values/status-section.ts";
 import type { Doubt } from "../doubts/doubt.ts";
@@ -34,20 +34,13 @@ interface Copy {
   readonly leaf: ResourceState | undefined;
 }
 
-const PROMOTED: readonly number[] = [Exit.promoted, Exit.failedPromoted, Exit.degradedPromoted];
-
 function lastOf({ history }: Pick<Copy, "history">): Operation | undefined {
   const entry = history && lastEntry(history);
   return entry && parseOperation(entry);
 }
 
-function mayBePromoted(copy: Copy): boolean {
-  const last = lastOf(copy);
-  if (copy.history === undefined || last === undefined) return false;
-  if (last.task === "promote") return true;
-  if (last.status === OpStatus.pending) return last.task === "demote";
-  const all = copy.history.children.map(parseOperation);
-  return all.some(({ callId, rc }) => callId >= last.callId && PROMOTED.includes(rc));
+function mayBePromoted({ history }: Copy): boolean {
+  return history !== undefined && wasSeenPromoted(history);
 }
 
 function hasFailed(copy: Copy, task: string): boolean {
@@ -200,7 +193,7 @@ export class StopPlan {
     const { standard, provider, agent } = history ? agentOf(history) : configured!;
     const primitive = { id, standard, agent, ...(provider !== undefined && { provider }) };
     const attributes = new Map([
-      ...(leaf === undefined ? [] : this.configuredAttributes(leaf, node, task)),
+      ...(leaf === undefined ? [] : configuredAttributes(this.context.settings, leaf, node, task)),
       ["crm_feature_set", OUR_FEATURE_SET],
       [ON_NODE, node.uname],
       [ON_NODE_ID, node.id],
@@ -216,20 +209,6 @@ export class StopPlan {
       primitive,
       attributes,
     };
-  }
-
-  private configuredAttributes(
-    leaf: ResourceState,
-    { id }: NodeName,
-    task: string,
-  ): Map<string, string> {
-    const { settings } = this.context;
-    const node = settings.configured.status.nodes.find((one) => one.id === id);
-    const attributes = new Map(settings.parameters(leaf.config.id, node));
-    const { meta } = defineOperation(settings.surroundings, leaf, node, task, 0);
-    for (const [name, value] of meta) attributes.set(metaName(name), value);
-    addResourceMeta(leaf, attributes);
-    return attributes;
   }
 
   private add(step: Step, inputs: readonly GraphAction[]): GraphAction {

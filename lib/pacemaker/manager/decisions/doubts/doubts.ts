@@ -126,6 +126,7 @@ export class Doubts {
   cleanUp(resource: string, node: NodeName): void {
     const { doc, settings } = this.context;
     const histories = new Map(historiesOf(nodeState(doc, node.id)).map((one) => [idOf(one), one]));
+    const isInReach = this.membership.isMember(hostOf(doc, node.uname) ?? node.uname);
     // Nothing else would demand their probes once they are deleted.
     for (const [id, history] of histories)
       if ([id, ""].includes(resource) && history.children.length === 0)
@@ -139,7 +140,9 @@ export class Doubts {
           (history !== undefined && hasFailedStop(history)));
       // Somebody may have started a blocked resource on another node.
       if (history !== undefined && this.unmanaged.mayBeBlocked(history)) this.unmanaged.outdate(id);
-      if (isGivenUp || (history && hasOnlyFailed(history))) this.claims.end(node, id);
+      const ends = isGivenUp || (history !== undefined && hasOnlyFailed(history));
+      if (isInReach) this.claims.endWithHistory(node, id, ends);
+      else if (isGivenUp) this.claims.end(node, id);
     }
   }
 

@@ -27,24 +27,17 @@ import { isBefore08 } from "../../values/gates.ts";
 import type { Configured } from "../../values/settings.ts";
 import {
   asksToShutDown,
-  attributesIn,
   historyIn,
   type NodeName,
   nameIn,
   nodeState,
   nodeStates,
+  switchesIn,
 } from "../../values/status-section.ts";
 import type { Doubt } from "./doubt.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
-);
-
-const switchesIn = memoized((states: readonly XmlElement[]): readonly string[] =>
-  states.flatMap((state) => {
-    const value = attributesIn(state).get("maintenance");
-    return value === undefined ? [] : `${idOf(state)}=${value}`;
-  }),
 );
 
 /** The primitives by the ids of their histories. Fence devices and connections have no process that anybody could start. */

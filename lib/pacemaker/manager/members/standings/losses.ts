@@ -3,7 +3,9 @@
  * is lost. Members pass it on in their statements, because the next controller may not have seen the loss.
  */
 import type { RingSeq } from "../../../../wire/ring-seq.ts";
+import type { CibDoc } from "../../../cib/document.ts";
 import type { Statement } from "../../values/messages.ts";
+import { optionsOf } from "../../values/settings.ts";
 import { otherSideStops } from "../../values/votes.ts";
 import type { Context } from "../context.ts";
 import type { Membership } from "../membership.ts";
@@ -43,9 +45,12 @@ export class Losses {
     return this.known.get(id);
   }
 
-  /** A node has left the ring with this number. */
-  lost(id: string, ringSeq: RingSeq): void {
-    this.known.set(id, { ...this.present, ringSeq: BigInt(ringSeq) });
+  /** A node has left the ring with this number. @param earlier the CIBs that it may have instead of ours */
+  lost(id: string, ringSeq: RingSeq, earlier: readonly CibDoc[]): void {
+    const now = this.context.instant();
+    const stops =
+      this.present.stops && earlier.every((doc) => optionsOf(doc, now).stopsWithoutQuorum);
+    this.known.set(id, { stops, ringSeq: BigInt(ringSeq) });
   }
 
   /** No member knows what a node has: the configuration with which the cluster first has quorum is the best guess. */

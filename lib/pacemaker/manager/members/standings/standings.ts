@@ -10,6 +10,7 @@ import { durationText } from "../../../../base/duration-text.ts";
 import { listText } from "../../../../base/list-text.ts";
 import { attr, idOf } from "../../../../base/xml/node.ts";
 import type { RingSeq } from "../../../../wire/ring-seq.ts";
+import type { CibDoc } from "../../../cib/document.ts";
 import { rootOf } from "../../../status/tree.ts";
 import { historiesOf } from "../../../status/unreached.ts";
 import {
@@ -110,14 +111,18 @@ export class Standings {
     );
   }
 
-  /** A membership begins; called before our statement is made, and before any CIB of another member is adopted. Returns the CIB ids of the lost nodes. */
-  roundBegins(): readonly string[] {
+  /**
+   * A membership begins; called before our statement is made, and before any CIB of another member is adopted. Returns the CIB ids of the lost nodes.
+   * @param earlierOf returns the CIBs that a node may have instead of ours
+   */
+  roundBegins(earlierOf: (nodeId: number) => readonly CibDoc[]): readonly string[] {
     this.absence.begin();
-    const lost = this.all.flatMap(({ id, nodeId = -1, is, mayRun }) =>
-      !this.membership.ringMembers.includes(nodeId) && (is === "member" || mayRun) ? id : [],
+    const lost = this.all.filter(
+      ({ nodeId = -1, is, mayRun }) =>
+        !this.membership.ringMembers.includes(nodeId) && (is === "member" || mayRun),
     );
-    for (const id of lost) this.losses.lost(id, this.ringSeq);
-    return lost;
+    for (const { id, nodeId = -1 } of lost) this.losses.lost(id, this.ringSeq, earlierOf(nodeId));
+    return lost.map(({ id }) => id);
   }
 
   /** A membership is synchronised. */

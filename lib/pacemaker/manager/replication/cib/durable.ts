@@ -87,7 +87,7 @@ export class Durable {
    * Configuration changes delivered in this membership, and how many of them are confirmed by our own message, on disk, and
    * reported.
    */
-  private changes = 0;
+  changes = 0;
   private seen = 0;
   private flushed = 0;
   private reported = 0;

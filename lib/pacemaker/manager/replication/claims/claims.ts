@@ -33,10 +33,12 @@ import {
 import { hostOf, isRemote } from "../remote/state.ts";
 import { ClaimsFile } from "./claims-file.ts";
 import { isDeleted, primitivesIn } from "./configured.ts";
+import { configuredLaunch } from "./configured-launch.ts";
 import { isLeftAlone, markBlocked, settleKept } from "./kept.ts";
 import {
   type Arrival,
   type Claim,
+  inheritMarks,
   type NodeClaims,
   newer,
   nodeClaims,
@@ -168,6 +170,18 @@ export class Claims {
     this.ended(node, resource);
   }
 
+  /** A clean-up is to end a claim. A node that is cut off never hears of it, so that waits until the node has deleted the history. */
+  endWithHistory(node: NodeName, resource: string, ends: boolean): void {
+    const claim = this.nodes.get(node.id)?.claims.get(resource);
+    if (claim !== undefined) claim.endsWithHistory = ends;
+  }
+
+  /** A node has deleted the history of a resource, or of all if the id is "". */
+  historyDeleted(node: NodeName, resource: string): void {
+    for (const [id, { endsWithHistory }] of [...this.on(node.id)])
+      if (endsWithHistory && [id, ""].includes(resource)) this.end(node, id);
+  }
+
   /** A node carries out an instruction. A probe makes no claim: its result does. */
   instructed(operation: AgentOperation, node: NodeName): void {
     const { resource } = operation;
@@ -257,14 +271,19 @@ export class Claims {
   }
 
   private resourcesChanged(before: CibDoc, after: CibDoc): void {
-    const orphans = [...this.nodes.values()].flatMap(({ claims }) =>
-      [...claims].filter(([id]) => isDeleted(after, id)),
+    const orphans = [...this.nodes.values()].flatMap(({ node, claims }) =>
+      [...claims].flatMap(([id, claim]) => (isDeleted(after, id) ? { node, id, claim } : [])),
     );
     if (orphans.length === 0) {
       this.added.clear();
       return;
     }
-    for (const [id, claim] of orphans) claim.launch ??= this.last.get(id);
+    const former = this.context.settings.of(before);
+    for (const { node, id, claim } of orphans) {
+      // A new manager has seen no operation yet.
+      claim.launch ??= this.last.get(id) ?? configuredLaunch(former, id, node);
+      if (claim.launch !== undefined && !this.last.has(id)) this.last.set(id, claim.launch);
+    }
     for (const id of primitivesIn(after).difference(primitivesIn(before))) this.added.add(id);
     this.file.changed();
   }
@@ -315,8 +334,9 @@ export class Claims {
   /**
    * A membership begins; called before our statement is made. What a node keeps follows from the CIB that it had when it was with us.
    * @param gone the CIB ids of the nodes that have just left the ring
+   * @param earlierOf returns the CIBs that a node may have instead of ours
    */
-  roundBegins(gone: readonly string[]): void {
+  roundBegins(gone: readonly string[], earlierOf: (nodeId: number) => readonly CibDoc[]): void {
     const { context, membership } = this;
     this.stamp = undefined;
     const present = membership.members.map((id) => context.cibName(id, membership.nameOf(id)).id);
@@ -324,7 +344,13 @@ export class Claims {
       if (present.includes(id) || isRemote(context.doc, id)) return false;
       return state === "here" || (state === "away" && gone.includes(id));
     });
-    settleKept(lost, [...this.nodes.values()], context.doc, context.settings);
+    const all = [...this.nodes.values()];
+    settleKept(lost, all, context.doc, context.settings);
+    const earlier = lost.map(({ node }) => earlierOf(membership.nodeIdOf(node.uname) ?? -1));
+    for (const doc of new Set(earlier.flat())) {
+      const behind = lost.filter((_, at) => earlier[at]!.includes(doc));
+      settleKept(behind, all, doc, context.settings.of(doc));
+    }
     for (const own of lost) own.state = "away";
   }
 
@@ -333,7 +359,8 @@ export class Claims {
     const { context, membership } = this;
     const { doc } = context;
     const statements = membership.members.map((id) => [id, membership.statementOf(id)!] as const);
-    for (const { nodes, added } of statements.flatMap(([, { claims }]) => claims ?? [])) {
+    const records = statements.flatMap(([, { claims }]) => claims ?? []);
+    for (const { nodes, added } of records) {
       for (const one of nodes) {
         const stated = nodeClaims(one);
         // A node that has not heard of a rename has the newer claims, but states no parameters. A new manager has no others.
@@ -350,12 +377,12 @@ export class Claims {
       const own = this.of(node);
       if (own.life !== life) own.claims.clear();
       own.takenOver.clear();
+      inheritMarks(own, records);
       for (const [resource, claim] of own.claims) {
         // Like a clean-up, a restart of the cluster takes out of it what was deleted in maintenance mode.
         const isTakenOut = claim.kept === "left" && isDeleted(doc, resource);
         if (isTakenOut && isLeftAlone(context.settings, resource, uname))
           own.claims.delete(resource);
-        if (claim.kept !== "blocked") claim.kept = undefined;
       }
       Object.assign(own, { node, state: "here", stamp, life });
     }
@@ -371,6 +398,15 @@ export class Claims {
     this.followed.clear();
     this.follow();
     this.file.write();
+  }
+
+  /** A member has published its history. Only that shows that it has adopted the CIB, and no longer keeps what it kept while it was away. */
+  published(node: NodeName): void {
+    for (const claim of this.of(node).claims.values()) {
+      if (claim.kept === undefined || claim.kept === "blocked") continue;
+      claim.kept = undefined;
+      this.file.changed(0);
+    }
   }
 
   /** This node has given up its cluster. */

@@ -17,6 +17,8 @@ export interface Claim {
   kept?: KeptBecause | undefined;
   /** No result has shown the resource there. The claim demands a probe, and is no reason for a stop. */
   isGuess?: boolean;
+  /** A clean-up has given it up. */
+  endsWithHistory?: boolean;
   /** A fence device or a connection. It is neither stated nor stored. */
   readonly endsWithManager?: boolean;
 }
@@ -100,4 +102,13 @@ export function newer(ours: NodeClaims | undefined, theirs: NodeClaims): NodeCla
     ours.claims.set(resource, { ...own, launch: own?.launch ?? launch, kept: reason });
   }
   return ours;
+}
+
+/** The account of a node that returns is the newest, but only the others have noted what it keeps by its own CIB. */
+export function inheritMarks(own: NodeClaims, records: readonly StatedClaims[]): void {
+  const accounts = records.flatMap(({ nodes }) => nodes.filter(({ id }) => id === own.node.id));
+  for (const { resource, kept } of accounts.flatMap(({ claims }) => claims)) {
+    const claim = own.claims.get(resource);
+    if (claim !== undefined && (kept === "unmanaged" || kept === "needed")) claim.kept ??= kept;
+  }
 }

@@ -60,7 +60,15 @@ describe("lost histories", () => {
     member.history("a", history);
     doubts.cleanUp(cleaned, node("a"));
     member.history("a", undefined);
+    doubts.claims.historyDeleted(node("a"), cleaned);
     expect(all()).toBe(expected);
+  });
+
+  test("a clean-up that the node has not carried out ends no claim", () => {
+    const { member, doubts } = watching();
+    member.history("a", "stop=1");
+    doubts.cleanUp("db", node("a"));
+    expect(doubts.isClaimed("db", "a")).toBe(true);
   });
 
   test.each([
@@ -316,6 +324,7 @@ describe("deleted resources", () => {
     member.configure(lines).history("b", history);
     doubts.cleanUp("db", node("b"));
     member.history("b", undefined);
+    doubts.claims.historyDeleted(node("b"), "db");
     expect([send(), all()]).toEqual([expected !== "", expected]);
   });
 });

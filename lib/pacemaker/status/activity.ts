@@ -95,14 +95,3 @@ export function mayBePromoted(resource: XmlElement): boolean {
   const later = resource.children.map(parseOperation).filter((one) => one.callId > callId);
   return !isUnpromoted || later.some((one) => FOUND_PROMOTED.includes(one.rc));
 }
-
-/** Returns whether an instance was promoted when it was last seen, or was being promoted. */
-export function wasSeenPromoted(resource: XmlElement): boolean {
-  const entry = lastEntry(resource);
-  if (entry === undefined) return false;
-  const last = parseOperation(entry);
-  if (last.task === "promote") return true;
-  if (last.status === OpStatus.pending) return last.task === "demote";
-  const all = resource.children.map(parseOperation);
-  return all.some(({ callId, rc }) => callId >= last.callId && FOUND_PROMOTED.includes(rc));
-}

@@ -6,7 +6,7 @@
 import { attr, child, idOf, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { addActive } from "./active.ts";
-import { isKnownDown, mayBePromoted, wasSeenPromoted } from "./activity.ts";
+import { isKnownDown, lastEntry, mayBePromoted } from "./activity.ts";
 import { OpStatus, parseOperation } from "./history.ts";
 import { findOwner } from "./history-owner.ts";
 import { holdsOf } from "./holds.ts";
@@ -57,11 +57,12 @@ export function awaitsProbe(history: XmlElement): boolean {
   return attr(history, WAS_ACTIVE) !== undefined && isUnprobed(history);
 }
 
-/** An instance whose role no result shows is only "Started". */
-function lastRole(resource: MutableResource, history: XmlElement): Role {
-  if (!topOf(resource).promotable || isUnprobed(history)) return Role.started;
-  if (wasSeenPromoted(history)) return Role.promoted;
-  return mayBePromoted(history) ? Role.started : Role.unpromoted;
+/** Where nobody can ask, an instance shows as promoted if it may be so. A stop comes only after the demotion. */
+function lastRole(resource: MutableResource, node: MutableNode, history: XmlElement): Role {
+  if (!topOf(resource).promotable || (node.online && isUnprobed(history))) return Role.started;
+  const last = lastEntry(history);
+  const isStopping = last !== undefined && attr(last, "operation") === "stop";
+  return mayBePromoted(history) && !isStopping ? Role.promoted : Role.unpromoted;
 }
 
 function readState(reader: StatusReader, node: MutableNode, state: XmlElement): void {
@@ -87,7 +88,7 @@ function addPossible(
   if (resource === undefined || resource.active.includes(node)) return undefined;
   const isHeld = held?.some((name) => [resource.name, rootOf(resource).name].includes(name));
   if (isHeld === false && resource.active.length > 0) return undefined;
-  const role = lastRole(resource, history);
+  const role = lastRole(resource, node, history);
   if (role > resource.role) resource.role = role;
   addActive(reader, resource, node, false);
   return resource;

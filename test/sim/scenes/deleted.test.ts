@@ -105,3 +105,22 @@ test("its parameters outlast all managers that have seen them", () => {
   stage.configure("property maintenance-mode=false");
   stage.untilRuns("old", undefined);
 });
+
+test("a clone that is deleted while all managers are new stops with the parameters of each node", () => {
+  const stage = Stage.open("property stonith-enabled=false");
+  const { world } = stage;
+  const stops = [];
+  world.agents.durationOf = ({ action, environment }, nodeId) => {
+    if (action === "stop") stops.push(`${nodeId} ${environment.OCF_RESKEY_state}`);
+  };
+  stage.configure(`primitive c1 ocf:pacemaker:Dummy \\
+      params 3: rule #uname eq server6 state=/six params 2: rule #uname eq server7 state=/seven params 1: state=/eight
+    clone webs c1`);
+  stage.pass(5);
+  for (const sim of world.nodes) world.killManager(sim);
+  const isBack = (sim) => world.view(sim)?.membership.published.size === 3;
+  while (!world.nodes.every(isBack)) world.run(world.now + 0.05);
+  stage.replace("property stonith-enabled=false");
+  stage.pass(20);
+  expect(stops.sort()).toEqual(["6 /six", "7 /seven", "8 /eight"]);
+});

@@ -211,3 +211,34 @@ describe("failures after an early monitor", () => {
     expect(stage.count("Initiating start operation app_")).toBe(6);
   });
 });
+
+describe("a primary on a lost node shows as promoted", () => {
+  const open = (more = "") =>
+    Stage.open(`property stonith-enabled=false
+      ${dummy("p1")} op monitor interval=4s role=Promoted ${more}
+      clone led p1 meta promotable=true
+      location lead led rule $role=Promoted 100: #uname eq server7`);
+  const SHOWN = "Promoted server7 (UNCLEAN)";
+
+  test("after its demotion has failed", () => {
+    const stage = open("op demote interval=0 on-fail=block");
+    stage.world.agents.broken.add("7 p1 demote");
+    stage.configure("location lead led rule $role=Promoted -inf: #uname eq server7");
+    stage.pass(5);
+    cutOff(stage);
+    expect(stage.status("server6")).toContain(SHOWN);
+  });
+
+  test("if the node is lost during a refresh in maintenance mode", () => {
+    const stage = open();
+    stage.configure("property maintenance-mode=true");
+    stage.pass(3);
+    stage.world.agents.durationOf = () => 3000;
+    stage.workload.cleanUp(stage.node("server6"), stage.node("server7"), "p1");
+    stage.pass(1);
+    cutOff(stage);
+    stage.configure("property maintenance-mode=false");
+    stage.pass(15);
+    expect(stage.status("server6")).toContain(SHOWN);
+  });
+});

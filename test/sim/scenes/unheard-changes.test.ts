@@ -11,8 +11,14 @@ const dummy = (id, more = "") => `primitive ${id} ocf:pacemaker:Dummy ${more} op
   location next-${id} ${id} 50: server8`;
 const WEB = dummy("web", "meta stateless=true");
 
-const configured = (text) => (stage) => stage.configure(text);
-const switched = (value) => (stage) => stage.attribute("server6", "server7", "maintenance", value);
+const configured =
+  (text) =>
+  (stage, on = "server6") =>
+    stage.configure(text, stage.view(on).doc.root, on);
+const switched =
+  (value) =>
+  (stage, on = "server6") =>
+    stage.attribute(on, "server7", "maintenance", value);
 
 const CHANGES = [
   [
@@ -62,27 +68,32 @@ describe.each(CHANGES)("%s", (_, begin, end) => {
     expect(stage.status("server6")).toContain("web may be running on server7");
   });
 
+  test("starts no second copy if the host returns, and is cut off again before it has adopted that", () => {
+    const stage = open(begin);
+    const { world } = stage;
+    cut(stage);
+    stage.pass(15);
+    end(stage);
+    stage.pass(5);
+    world.network.heal();
+    while (stage.view("server6").membership.phase !== "transferring") world.run(world.now + 0.05);
+    cut(stage);
+    stage.pass(20);
+    expect(stage.hostsOf("web")).toBe("server7");
+  });
+
   test.each([
     ["works", {}],
     ["is full", { fullness: 1 }],
     ["hangs", { slowMs: 1e9 }],
-  ])("lets a later failover happen, if the host's disk %s", (_, trouble) => {
+  ])("lets a failover happen a moment later, if the host's disk %s", (_, trouble) => {
     const stage = open(begin);
     Object.assign(stage.node("server7").disk, trouble);
     end(stage);
-    stage.pass(20);
+    stage.pass(0.1);
     stage.event(() => stage.world.crash(stage.node("server7")));
     expect(stage.untilRuns("web", "server8", 20)).toBeLessThan(9);
   });
-});
-
-test("a change of the configuration counts as soon as the host has stored it", () => {
-  const [, begin, end] = CHANGES[0];
-  const stage = open(begin);
-  end(stage);
-  stage.pass(0.1);
-  stage.event(() => stage.world.crash(stage.node("server7")));
-  expect(stage.untilRuns("web", "server8", 20)).toBeLessThan(9);
 });
 
 test("an order that is removed unheard still holds up the stop of what an unmanaged resource needs", () => {
@@ -97,20 +108,53 @@ test("an order that is removed unheard still holds up the stop of what an unmana
   expect(stage.hostsOf("web")).toBe("server7");
 });
 
-test("a host that returns keeps its services until it has adopted the end of its maintenance", () => {
+describe.each(CHANGES.slice(0, 3))("the maintenance before %s", (_, begin) => {
+  test.each([0, 1])(
+    "keeps no second copy if it is begun on the host %d s after its cut",
+    (delay) => {
+      const stage = Stage.open(WEB);
+      cut(stage);
+      stage.pass(delay);
+      begin(stage, "server7");
+      stage.pass(20);
+      expect(stage.hostsOf("web")).toBe("server8");
+      expect(stage.log).toContain(
+        "Stopping web: the other nodes may not know that it is unmanaged",
+      );
+    },
+  );
+
+  test("keeps the service if the host is cut off a moment after it has begun", () => {
+    const stage = Stage.open(WEB);
+    begin(stage, "server7");
+    stage.pass(0.1);
+    cut(stage);
+    stage.pass(20);
+    expect(stage.hostsOf("web")).toBe("server7");
+  });
+
+  test("keeps what is started by hand on the last host, after that has stopped it", () => {
+    const stage = Stage.open(WEB);
+    const { world } = stage;
+    for (const name of ["server6", "server8"]) world.crash(stage.node(name));
+    begin(stage, "server7");
+    stage.untilRuns("web", undefined, 20);
+    stage.pass(2);
+    world.agents.startByHand(7, "web");
+    stage.workload.cleanUp(stage.node("server7"), stage.node("server7"), "web");
+    stage.pass(20);
+    expect(stage.hostsOf("web")).toBe("server7");
+  });
+});
+
+test.failing("A host with a full disk can return to a maintenance that has ended", () => {
   const [, begin, end] = CHANGES[0];
   const stage = open(begin);
-  const { world } = stage;
-  cut(stage);
-  stage.pass(15);
+  stage.node("server7").disk.fullness = 1;
   end(stage);
   stage.pass(5);
-  world.network.heal();
-  const [ours, theirs] = ["server6", "server7"].map((name) => stage.view(name));
-
-  while (ours.membership.phase !== "transferring") world.run(world.now + 0.05);
   cut(stage);
-  stage.pass(20);
-  expect(theirs.context.options.maintenanceMode).toBe(true);
-  expect(stage.hostsOf("web")).toBe("server7");
+  stage.world.killManager(stage.node("server7"));
+  stage.pass(40);
+  expect(stage.hostsOf("web").split(" ")).toHaveLength(1);
 });

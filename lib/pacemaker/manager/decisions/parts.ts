@@ -4,7 +4,6 @@ import type { Executor } from "../node/executor/executor.ts";
 import type { Recorder } from "../node/recorder.ts";
 import type { Watchdog } from "../node/watchdog.ts";
 import type { FirstMeeting } from "../replication/cib/first-meeting.ts";
-import type { EarlierCibs } from "../replication/earlier-cibs.ts";
 import type { Divergence } from "../replication/protocol/divergence.ts";
 import type { Lineage } from "../replication/protocol/lineage.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
@@ -14,7 +13,6 @@ import type { Departure } from "./departure.ts";
 
 export interface Parts extends ControllerParts {
   readonly state: ReplicatedState;
-  readonly earlier: EarlierCibs;
   readonly meeting: FirstMeeting;
   readonly divergence: Divergence;
   readonly lineage: Lineage;

@@ -1,62 +1,95 @@
 /**
- * The CIBs that a member may still have. The ring goes on delivering for a moment after a node is cut off, and the others cannot tell
- * which of those changes it has heard. So a lost node is judged by each CIB since the last change that it has confirmed.
+ * The CIBs that other nodes may still have. The ring goes on delivering for a moment after a cut, and neither side can tell which of
+ * those changes the other has heard. So both go by what was confirmed (BEHAVIOUR.md "Changes during a cut").
  */
-import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { Context } from "../members/context.ts";
 import type { Membership } from "../members/membership.ts";
-import type { Ballot } from "./cib/ballot.ts";
-import type { Silence } from "./silence.ts";
+import { isBefore08 } from "../values/gates.ts";
+import type { MessageOf } from "../values/messages.ts";
+import { votesOf } from "../values/votes.ts";
 
-/** Each takes the reading of a status when its node is lost, which delays the failover. The oldest and the newest ones stay. */
+/** Each takes the reading of a status when a node is lost, which delays the failover. The oldest and the newest ones stay. */
 const MOST = 8;
 
-interface Replaced {
+/** The number of a change in this membership. Those of the configuration and those of the status are counted separately. */
+type Position = Pick<MessageOf<"seen">, "upTo" | "switches">;
+
+interface Replaced extends Position {
   readonly doc: CibDoc;
-  readonly at: Millis;
-  /** The number under which members report the change on disk; undefined for a change of the status. */
-  readonly change: number | undefined;
+  /** The members that have not confirmed the change. */
+  readonly behind: Set<number>;
 }
 
 export class EarlierCibs {
-  /** By node id, the oldest first. */
-  private readonly replaced = new Map<number, readonly Replaced[]>();
+  /** The CIB before the first change that a quorum may lack, once this side has none. */
+  shared: CibDoc | undefined;
+  /** The oldest first. */
+  private replaced: readonly Replaced[] = [];
+  private switches = 0;
 
   constructor(
     private readonly context: Context,
     private readonly membership: Membership,
-    private readonly ballot: Ballot,
-    private readonly silence: Silence,
   ) {}
 
-  /** A change that can alter what a node does without quorum has replaced this CIB. */
-  add(doc: CibDoc, change?: number): void {
-    const { now, config } = this.context;
-    const one = { doc, at: now, change };
-    for (const nodeId of this.membership.members.filter((id) => id !== config.nodeId)) {
-      const all = [...this.unconfirmedBy(nodeId), one];
-      this.replaced.set(nodeId, all.length > MOST ? all.toSpliced(1, 1) : all);
-    }
+  /** The change of the configuration with this number has replaced a CIB. */
+  configured(before: CibDoc, upTo: number): void {
+    this.add(before, { upTo }, this.membership.members);
+  }
+
+  /** A ticket or a transient attribute `maintenance` has changed. The latest release does not confirm that. */
+  switched(before: CibDoc): void {
+    const { context, membership } = this;
+    const position = { upTo: 0, switches: ++this.switches };
+    const confirms = (id: number): boolean =>
+      !isBefore08(membership.statementOf(id)?.version ?? "");
+    this.add(before, position, membership.members.filter(confirms));
+    context.multicast({ kind: "seen", label: membership.label, ...position });
+  }
+
+  private add(doc: CibDoc, position: Position, members: readonly number[]): void {
+    if (this.membership.quorate !== true) this.shared ??= doc;
+    const behind = new Set(members.filter((id) => id !== this.context.config.nodeId));
+    if (behind.size === 0) return;
+    const all = [...this.replaced, { doc, ...position, behind }];
+    this.replaced = all.length > MOST ? all.toSpliced(1, 1) : all;
+  }
+
+  /** A member has confirmed a change, and with it all earlier ones. */
+  onSeen(nodeId: number, { upTo, switches }: Position): void {
+    const last = this.replaced.findLastIndex((one) =>
+      one.switches === undefined ? one.upTo <= upTo : one.switches <= (switches ?? 0),
+    );
+    for (const { behind } of this.replaced.slice(0, last + 1)) behind.delete(nodeId);
+    this.replaced = this.replaced.filter(({ behind }) => behind.size > 0);
   }
 
   /** Returns the CIBs that a node may have instead of ours. */
   of(nodeId: number): readonly CibDoc[] {
-    return this.unconfirmedBy(nodeId).map(({ doc }) => doc);
+    return this.replaced.flatMap(({ doc, behind }) => (behind.has(nodeId) ? doc : []));
+  }
+
+  /** This membership ends. A change that a quorum has confirmed is known on any side that has one. */
+  membershipEnds(): void {
+    const { membership } = this;
+    if (membership.quorate !== true) return;
+    const { votes, neededVotes = Infinity } = this.context.votes;
+    const isUnshared = ({ behind }: Replaced): boolean => {
+      const informed = membership.members.filter((id) => !behind.has(id));
+      return votesOf(informed, votes) < neededVotes;
+    };
+    this.shared = this.replaced.find(isUnshared)?.doc;
   }
 
   /** All members have adopted the same CIB, and the other nodes have been judged. */
   roundEnded(): void {
-    this.replaced.clear();
+    this.replaced = [];
+    this.switches = 0;
   }
 
-  /** A failing disk reports nothing, nor does any for the status. But a node that cannot hear does not stay in the ring for long. */
-  private unconfirmedBy(nodeId: number): readonly Replaced[] {
-    const { ballot, context, silence } = this;
-    const all = this.replaced.get(nodeId) ?? [];
-    const heardAt = silence.heardAsMember.get(nodeId) ?? Number.NEGATIVE_INFINITY;
-    const isConfirmed = ({ at, change }: Replaced): boolean =>
-      heardAt > at + context.lossMs || (change !== undefined && ballot.hasReported(nodeId, change));
-    return all.slice(all.findLastIndex(isConfirmed) + 1);
+  /** A quorum has our CIB, or the difference no longer matters. */
+  forgetShared(): void {
+    this.shared = undefined;
   }
 }

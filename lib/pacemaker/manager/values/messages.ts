@@ -72,9 +72,10 @@ export const messageSchemas = [
 
   /**
    * Sent to oneself: if it is delivered in the membership in which it was sent, the changes up to
-   * `upTo` were delivered in that membership, too (replication/cib/durable.ts).
+   * `upTo` were delivered in that membership, too (replication/cib/durable.ts). It also tells the
+   * others which changes the sender has. With `switches`, it does only that, for changes of the status (replication/earlier-cibs.ts).
    */
-  message("seen", { label, upTo: integer }),
+  message("seen", { label, upTo: integer, switches: maybe(integer) }),
 
   /** Rule 4: all configuration changes up to this one are on this member's disk. */
   message("persisted", {

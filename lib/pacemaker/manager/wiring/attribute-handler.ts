@@ -65,7 +65,7 @@ export class AttributeHandler {
     }
     if (!isChanged) return;
     if (message.kind === "attribute" && OWN_REPORTS.includes(message.name)) return;
-    if (hasSwitched(before, state.doc)) this.parts.earlier.add(before);
+    if (hasSwitched(before, state.doc)) this.parts.earlier.switched(before);
     this.report(node, before);
     // A node that the plan takes down is expected to lose its attributes.
     if (controller.running.last?.engine.isDownExpected(node.id)) return;

@@ -160,7 +160,8 @@ export class MessageHandler {
   private applyReport(from: GroupMember, message: Message, node: NodeName, own: boolean): void {
     switch (message.kind) {
       case "seen":
-        if (own) this.parts.durable.onOwnMessage(message.upTo);
+        if (!own) this.parts.earlier.onSeen(from.nodeId, message);
+        else if (message.switches === undefined) this.parts.durable.onOwnMessage(message.upTo);
         return;
       case "audit":
         this.parts.divergence.onAudit(from.nodeId, message);
@@ -244,7 +245,7 @@ export class MessageHandler {
         this.parts.durable.acceptedWithoutQuorum(versionText(applied.doc.version), by);
       }
       this.parts.durable.changed();
-      this.parts.earlier.add(before, this.parts.durable.changes);
+      this.parts.earlier.configured(before, this.parts.durable.changes);
       this.controller.pacing.configurationChanged();
       this.configurationChanged(request, [before, doc], node, own);
     }
@@ -255,7 +256,7 @@ export class MessageHandler {
     this.restoreOwnState(request.op);
     const tickets = ticketChanges(before, doc);
     const isSwitch = tickets.length > 0 || hasSwitched(before, doc);
-    if (isSwitch && !applied.configurationChanged) this.parts.earlier.add(before);
+    if (isSwitch && !applied.configurationChanged) this.parts.earlier.switched(before);
     const { user, client } = request;
     for (const one of tickets)
       this.parts.recorder.ticket({ ...one, user, client, node: node.uname });
@@ -348,6 +349,7 @@ export class MessageHandler {
     if (nodeId === this.context.config.nodeId && history) this.parts.executor.published(history);
     this.membership.published.add(nodeId);
     this.controller.doubts.claims.published(node);
+    this.parts.standings.losses.published(node.id);
     this.controller.inFlight.replace(nodeId, message.inFlight);
     if (this.membership.isSettled) this.controller.doubts.migrations.learn();
     const { load, cores, actionLimit } = message;
@@ -370,7 +372,10 @@ export class MessageHandler {
   }
 
   private applyMark(message: MessageOf<"quorum-mark">, node: NodeName): void {
-    if (message.quorate) this.parts.watchdog.begin();
+    if (message.quorate) {
+      this.parts.watchdog.begin();
+      this.parts.earlier.forgetShared();
+    }
     this.state.change(message, [node.id], (doc) =>
       withRootAttrs(doc, { "have-quorum": message.quorate ? "1" : "0", "dc-uuid": node.id }),
     );

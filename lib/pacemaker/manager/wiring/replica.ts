@@ -138,7 +138,7 @@ export class Replica {
     );
     this.fencer = this.newFencer();
     this.silence = new Silence(context, membership);
-    this.earlier = new EarlierCibs(context, membership, this.durable.ballot, this.silence);
+    this.earlier = new EarlierCibs(context, membership);
     this.staleness = new Staleness(context, membership, this.silence);
     this.isolation = new Isolation(context, {
       needsRing: () => context.reported?.quorate === false || this.departure.isLeaving,
@@ -373,6 +373,7 @@ export class Replica {
     if (this.lineage.isEmpty)
       this.inbox.drop(this.membership.members.filter((id) => id !== this.config.nodeId));
     this.inbox.drain();
+    this.earlier.membershipEnds();
     this.membership.configuration(event);
     this.door.clients.membersChanged(this.membership.members);
     const { claims, unmanaged } = this.controller.doubts;

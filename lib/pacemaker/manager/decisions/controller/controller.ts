@@ -15,6 +15,7 @@ import type { Timekeeper } from "../../members/timekeeper.ts";
 import type { Fencer } from "../../node/fencer/fencer.ts";
 import { isAnyWatchdog } from "../../node/fencer/known-watchdogs.ts";
 import type { Backlog } from "../../replication/backlog.ts";
+import type { EarlierCibs } from "../../replication/earlier-cibs.ts";
 import type { Isolation } from "../../replication/isolation.ts";
 import { isRemote } from "../../replication/remote/state.ts";
 import type { LookAhead, PlanLoop, PlanResult } from "../../values/api.ts";
@@ -53,6 +54,7 @@ const stopsOnly = ({ findings }: PlanResult): boolean =>
 /** The parts of the manager that the controller asks. */
 export interface ControllerParts extends HoldParts, DoubtParts {
   readonly backlog: Backlog;
+  readonly earlier: EarlierCibs;
   readonly fencer: Fencer;
   readonly timekeeper: Timekeeper;
   readonly isolation: Isolation;
@@ -112,7 +114,7 @@ export class Controller {
       confirm: (action, failed, follows) => this.running.fenced(action, failed, follows),
       trigger,
     });
-    this.stopping = new Stopping(context, membership, standings);
+    this.stopping = new Stopping(context, membership, standings, parts.earlier);
     this.permit = new Permit(context, membership);
     this.doubts = new Doubts(parts, trigger);
     this.copies = new SecondCopies(context, membership, this.doubts);
@@ -370,8 +372,9 @@ export class Controller {
     const controller = membership.controller ?? context.config.nodeId;
     const { beingFenced } = this.fencing;
     const awaitsTakeover = holds.some(({ blocks }) => blocks === "takeover");
-    return schedulerInput(context.doc, {
-      settings: context.settings,
+    const doc = this.stopping.plannedCib();
+    return schedulerInput(doc, {
+      settings: doc === context.doc ? context.settings : context.settings.of(doc),
       controllerId: context.cibName(controller, membership.nameOf(controller)).id,
       quorate,
       hasWatchdog: this.hasWatchdog,

@@ -7,7 +7,7 @@ import { idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { OUR_FEATURE_SET } from "../../../cib/schema.ts";
 import { metaName, ON_NODE, ON_NODE_ID } from "../../../scheduler/graph/meta.ts";
 import type { GraphAction, Synapse } from "../../../scheduler/graph/model.ts";
-import { isKnownDown, lastEntry, wasSeenPromoted } from "../../../status/activity.ts";
+import { isKnownDown, lastEntry } from "../../../status/activity.ts";
 import { dependenciesIn, type StopSequence } from "../../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
 import type { Operation, ResourceState } from "../../../status/state.ts";
@@ -34,13 +34,20 @@ interface Copy {
   readonly leaf: ResourceState | undefined;
 }
 
+const PROMOTED: readonly number[] = [Exit.promoted, Exit.failedPromoted, Exit.degradedPromoted];
+
 function lastOf({ history }: Pick<Copy, "history">): Operation | undefined {
   const entry = history && lastEntry(history);
   return entry && parseOperation(entry);
 }
 
-function mayBePromoted({ history }: Copy): boolean {
-  return history !== undefined && wasSeenPromoted(history);
+function mayBePromoted(copy: Copy): boolean {
+  const last = lastOf(copy);
+  if (copy.history === undefined || last === undefined) return false;
+  if (last.task === "promote") return true;
+  if (last.status === OpStatus.pending) return last.task === "demote";
+  const all = copy.history.children.map(parseOperation);
+  return all.some(({ callId, rc }) => callId >= last.callId && PROMOTED.includes(rc));
 }
 
 function hasFailed(copy: Copy, task: string): boolean {

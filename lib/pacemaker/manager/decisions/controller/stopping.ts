@@ -2,6 +2,7 @@
 import type { Millis } from "../../../../base/core.ts";
 import { listText } from "../../../../base/list-text.ts";
 import { idOf, type XmlElement } from "../../../../base/xml/node.ts";
+import type { CibDoc } from "../../../cib/document.ts";
 import type { Synapse } from "../../../scheduler/graph/model.ts";
 import { isKnownDown, lastEntry } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
@@ -11,11 +12,13 @@ import { historiesOf } from "../../../status/unreached.ts";
 import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
 import type { Standings } from "../../members/standings/standings.ts";
+import type { EarlierCibs } from "../../replication/earlier-cibs.ts";
 import { asksToShutDown, type NodeName, nodeState } from "../../values/status-section.ts";
 import type { Doubt } from "../doubts/doubt.ts";
 import { hasFailedProbe } from "../doubts/out-of-reach.ts";
 import type { Mode } from "./input.ts";
 import { StopPlan } from "./stop-plan.ts";
+import { asShared, wronglyKept } from "./unshared-changes.ts";
 
 /** Stopping everything takes probes, stops and a check. What still fails then will not stop. */
 const MOST_PLANS = 8;
@@ -41,6 +44,7 @@ export class Stopping {
     private readonly context: Context,
     private readonly membership: Membership,
     private readonly standings: Standings,
+    private readonly earlier: EarlierCibs,
   ) {}
 
   get mode(): Mode {
@@ -50,6 +54,22 @@ export class Stopping {
     // While the ring has quorum, nobody else takes over, so the managers that are missing get their time.
     const awaitsManagers = this.context.ringHasQuorum && this.standings.in("no-manager").length > 0;
     return awaitsManagers ? "normal" : "must-stop";
+  }
+
+  /** Returns the CIB from which to plan. Until it has stopped what the others take over, this side goes by their configuration. */
+  plannedCib(): CibDoc {
+    const { context, earlier, nodes } = this;
+    const { shared } = earlier;
+    if (shared === undefined || this.mode === "normal" || context.ringHasQuorum) return context.doc;
+    const due = wronglyKept(shared, context.doc, nodes, context.settings);
+    if (due.length > 0) {
+      const reason = "the other nodes may not know that it is unmanaged, and take it over";
+      for (const id of due) context.log("warning", `Stopping ${id}: ${reason}`);
+      return asShared(shared, context.doc, nodes);
+    }
+    // What is started by hand from now on is left alone.
+    earlier.forgetShared();
+    return context.doc;
   }
 
   setAlone(isAlone: boolean): void {

@@ -49,7 +49,9 @@ export class Losses {
   lost(id: string, ringSeq: RingSeq, earlier: readonly CibDoc[]): void {
     const now = this.context.instant();
     const stops =
-      this.present.stops && earlier.every((doc) => optionsOf(doc, now).stopsWithoutQuorum);
+      this.present.stops &&
+      this.known.get(id)?.stops !== false &&
+      earlier.every((doc) => optionsOf(doc, now).stopsWithoutQuorum);
     this.known.set(id, { stops, ringSeq: BigInt(ringSeq) });
   }
 
@@ -58,7 +60,12 @@ export class Losses {
     if (!this.known.has(id)) this.known.set(id, { ...this.present, ringSeq: 0n });
   }
 
-  /** Forgets all other nodes: they are back, off or removed. */
+  /** A node that is back has published its history. Only that shows that it has adopted our CIB. */
+  published(id: string): void {
+    this.known.delete(id);
+  }
+
+  /** Forgets all other nodes: they are off or removed. */
   keep(ids: readonly string[]): void {
     for (const id of this.known.keys()) if (!ids.includes(id)) this.known.delete(id);
   }

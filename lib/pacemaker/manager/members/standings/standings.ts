@@ -209,7 +209,7 @@ export class Standings {
   private settleLosses(): void {
     const { losses, membership } = this;
     this.ringSeq = membership.ringSeq;
-    const open = this.all.filter(({ place, recorded }) => place !== "group" && recorded !== "down");
+    const open = this.all.filter(({ recorded }) => recorded !== "down");
     losses.keep(open.map(({ id }) => id));
     if (!membership.quorate) return;
     for (const { id, place } of open) if (place === "away") losses.unseen(id);

@@ -82,7 +82,7 @@ export class Ballot {
     return this.troubles.has(nodeId) || !this.hasReported(nodeId, this.due);
   }
 
-  hasReported(nodeId: number, upTo: number): boolean {
+  private hasReported(nodeId: number, upTo: number): boolean {
     return (this.reports.get(nodeId) ?? 0) >= upTo;
   }
 

@@ -280,8 +280,8 @@ export class Claims {
     }
     const former = this.context.settings.of(before);
     for (const { node, id, claim } of orphans) {
-      // A new manager has seen no operation yet.
-      claim.launch ??= this.last.get(id) ?? configuredLaunch(former, id, node);
+      // A new manager has seen no operation yet, or only those of other nodes, whose parameters may differ.
+      claim.launch ??= configuredLaunch(former, id, node) ?? this.last.get(id);
       if (claim.launch !== undefined && !this.last.has(id)) this.last.set(id, claim.launch);
     }
     for (const id of primitivesIn(after).difference(primitivesIn(before))) this.added.add(id);

@@ -12,6 +12,7 @@ import {
 import { parseInstruction } from "../../../../../../lib/pacemaker/manager/members/operations/instructions.ts";
 import { Backlog } from "../../../../../../lib/pacemaker/manager/replication/backlog.ts";
 import { Ballot } from "../../../../../../lib/pacemaker/manager/replication/cib/ballot.ts";
+import { EarlierCibs } from "../../../../../../lib/pacemaker/manager/replication/earlier-cibs.ts";
 import type {
   PacemakerdConfig,
   PacemakerdEffect,
@@ -47,6 +48,7 @@ export class Controlled {
   ) {
     this.member = new Peer(lines, config).meet("abc");
     this.controller = new Controller({
+      earlier: new EarlierCibs(this.context, this.membership),
       ...this.member,
       backlog: new Backlog(this.member.context, this.member.membership),
       durable: { ballot: new Ballot() },

@@ -2,6 +2,7 @@
  * What the controller carries out of a plan (lib/pacemaker/manager/BEHAVIOUR.md "What the scheduler gets",
  * "Holds"), and what without one ("Stopping without the scheduler").
  */
+
 import { describe, expect, test } from "bun:test";
 import {
   type SchedulingFacts,
@@ -12,6 +13,7 @@ import {
   withSafeSequence,
 } from "../../../../../../lib/pacemaker/manager/decisions/controller/permitted.ts";
 import { Stopping } from "../../../../../../lib/pacemaker/manager/decisions/controller/stopping.ts";
+import { EarlierCibs } from "../../../../../../lib/pacemaker/manager/replication/earlier-cibs.ts";
 import type {
   GraphAction,
   Synapse,
@@ -139,7 +141,7 @@ describe("without the scheduler", () => {
     const { context, membership, standings } = whole(lines)
       .history("a", history)
       .meet("a", { quorate });
-    return new Stopping(context, membership, standings);
+    return new Stopping(context, membership, standings, new EarlierCibs(context, membership));
   }
 
   test.each([

@@ -1,7 +1,9 @@
 /** The steps of lib/pacemaker/manager/BEHAVIOUR.md "Stopping without the scheduler", and what each waits for. */
+
 import { expect, test } from "bun:test";
 import { StopPlan } from "../../../../../../lib/pacemaker/manager/decisions/controller/stop-plan.ts";
 import { Stopping } from "../../../../../../lib/pacemaker/manager/decisions/controller/stopping.ts";
+import { EarlierCibs } from "../../../../../../lib/pacemaker/manager/replication/earlier-cibs.ts";
 import { DB, FENCING, node } from "../../member.ts";
 import { Peer } from "../../node/fencer/fencers.ts";
 
@@ -85,7 +87,12 @@ test("a stop has the parameters of its node, its timeout and its instance", () =
 
 test("a node that stops by itself hurries in spite of fencing, and gives up after eight plans", () => {
   const { context, membership, standings } = new Peer(`${FENCING}; run F a`).meet("a");
-  const stopping = new Stopping(context, membership, standings);
+  const stopping = new Stopping(
+    context,
+    membership,
+    standings,
+    new EarlierCibs(context, membership),
+  );
   stopping.setAlone(true);
   expect(stopping.patience(false)).toBe(500);
   expect(Array.from({ length: 9 }, () => stopping.stops([]).length).indexOf(0)).toBe(8);
@@ -104,7 +111,10 @@ test.each([
       quorate: false,
     });
     expect(
-      Object.assign(new Stopping(context, membership, standings), { mayRunTwice }).isProbingUrgent,
+      Object.assign(
+        new Stopping(context, membership, standings, new EarlierCibs(context, membership)),
+        { mayRunTwice },
+      ).isProbingUrgent,
     ).toBe(expected);
   },
 );

@@ -1,5 +1,7 @@
 /** What the commands of the levels `resource`, `maintenance` and `site` change and ask for. */
 import { expect, test } from "bun:test";
+import { CrmError } from "../../../../lib/base/error.ts";
+import { Exit } from "../../../../lib/base/exit.ts";
 import { cluster } from "../../pacemaker/scheduler/notation.ts";
 import { called, changed, type Effects, printed, type Row } from "../../tools/effects.ts";
 import { refused, type Setting, typed, USAGE } from "./typed.ts";
@@ -114,6 +116,7 @@ test.each<Row>([
     "failcount db delete a",
     called("a fail-count-db#start_0=undefined", "a fail-count-db=undefined"),
   ],
+  ["failcount db delete c", called("c fail-count-db=undefined")],
   ["failcount db2 set a 0", called("a fail-count-db2#start_0=0")],
   ["failcount db set c INFINITY", called("c fail-count-db=INFINITY")],
   [
@@ -158,6 +161,18 @@ test.each<Row>([
   ["trace site", refused("not a primitive")],
 ])("resource %s", async (lines, effects) => {
   expect(await typed(doc, `resource; ${lines}`, { running })).toEqual(effects);
+});
+
+test.each([
+  ["in a file", false, Exit.error],
+  ["without the right to change the status", true, Exit.insufficientPrivileges],
+])("%s, only the deletion of a fail count that exists fails", async (_, live, exit) => {
+  const setTransient = () => Promise.reject(new CrmError("not possible", exit));
+  const setting = { ports: { cib: { live }, cluster: { setTransient } } };
+  expect(await typed(doc, "resource failcount db delete c", setting)).toEqual({});
+  expect(await typed(doc, "resource failcount db delete a", setting)).toEqual(
+    refused("not possible"),
+  );
 });
 
 test("stopping a member leaves its group running", async () => {

@@ -1,7 +1,7 @@
 /** The `assist` level below configure: commands that create several objects at once from a list of resources. */
 import { attr, element, replaceElement, type XmlElement } from "../../base/xml/node.ts";
 import { collectIds } from "../../crm/language/ids.ts";
-import { LanguageError } from "../../crm/language/syntax.ts";
+import { AlreadyDone, LanguageError } from "../../crm/language/syntax.ts";
 import { resourceNamed } from "../../crm/missing.ts";
 import { configurationOf } from "../../crm/objects.ts";
 import { appendToSection } from "../../pacemaker/cib/document.ts";
@@ -19,13 +19,17 @@ function freeNumber(root: XmlElement, ...stems: readonly string[]): number {
 
 const AGENT_ATTRS = ["class", "provider", "type"] as const;
 
-/** Returns a primitive that does not use a template yet. @throws LanguageError */
-function plainPrimitive(root: XmlElement, id: string): XmlElement {
+/** Returns a primitive that does not use a template yet. @param all the resources that are to share one @throws LanguageError */
+function plainPrimitive(root: XmlElement, id: string, all: readonly string[]): XmlElement {
   const { element: el } = resourceNamed(root, id);
   if (el.name !== "primitive") throw new LanguageError(`${id} is not a primitive`);
   const template = attr(el, "template");
   if (template === undefined) return el;
-  throw new LanguageError(`${id} already uses the template ${template}`);
+  // The second run of a script finds them so.
+  const isShared = all.every(
+    (one) => attr(resourceNamed(root, one).element, "template") === template,
+  );
+  throw new (isShared ? AlreadyDone : LanguageError)(`${id} already uses the template ${template}`);
 }
 
 const template: Command = {
@@ -38,7 +42,7 @@ const template: Command = {
   help: "The primitives must use the same agent. Anything you add to the template later applies to all of them.",
   async run(shell, ids) {
     const { root } = await shell.workingCopy();
-    const primitives = [...new Set(ids)].map((id) => plainPrimitive(root, id));
+    const primitives = [...new Set(ids)].map((id) => plainPrimitive(root, id, ids));
     const agents = new Set(primitives.map((p) => AGENT_ATTRS.map((key) => attr(p, key)).join(":")));
     const [first] = primitives;
     if (first === undefined || agents.size > 1) {

@@ -147,6 +147,7 @@ test.each([
   [[...PARTS, "modgroup old add db", "modgroup old remove ip"]],
   [["delete old", "modgroup old remove ip", "delete absent ip"]],
   [["rename old new", "show absent"]],
+  [[...PARTS, "assist template disk db"]],
   [
     [
       "role r read xpath:/cib",
@@ -163,6 +164,12 @@ test.each([
   await script(["configure", ...lines, primitive("added")]);
   expect(host.err).not.toContain("nothing was committed");
   expect(cib()).toContain('id="added"');
+});
+
+test("a resource that does not get the template of the others blocks the commit", async () => {
+  await script(["configure", ...PARTS, "assist template disk db"]);
+  expect(await script(["configure", primitive("log"), "assist template disk db log"])).toBe(1);
+  expect(cib()).not.toContain('id="log"');
 });
 
 test("at a prompt, the user decides", async () => {

@@ -1,6 +1,7 @@
 /** `primitive ID AGENT|@TEMPLATE …` and `rsc_template ID AGENT …`: agent, sets and operations. */
 import { isSecretName } from "../../base/secrets.ts";
 import { attr, childrenOf, element, idOf, type XmlElement } from "../../base/xml/node.ts";
+import { resourceMeta } from "../../pacemaker/cib/meta.ts";
 import { type ObjectKind, printDescription, takeDescription } from "./kind.ts";
 import {
   parseNvpair,
@@ -29,6 +30,7 @@ const SECTIONS = new Set(["params", "meta", "utilization", "operations", "op"]);
 const OP_STOPS = new Set([...SECTIONS, "op_params", "op_meta"]);
 
 const OP_NAMES = /^(start|stop|monitor|promote|demote|notify|reload|migrate_to|migrate_from)$/;
+const DURATION = /^\d+(ms|s|m|min|h)?$/;
 const TIME_UNIT = /^(ms|msec|s|sec|seconds?|m|min|minutes?|h|hr|hours?)$/;
 
 /** Attributes of `<op>`. Any other name becomes an instance attribute of the operation. */
@@ -176,8 +178,11 @@ function lossBy(word: string, words: Words, context: ParseContext): string | und
   if (OP_NAMES.test(word)) return `${word} needs an op of its own, as in op ${word}`;
   if (TIME_UNIT.test(word) && /=\d+$/.test(words.peek(-2) ?? ""))
     return `write the unit ${word} directly after its number`;
-  const isOptionValue = words.peek(-2)?.startsWith("-");
-  return !isOptionValue && context.isStatement([word, ...words.rest()])
+  if (words.peek(-2)?.startsWith("-")) return undefined;
+  if (DURATION.test(word)) return "a time needs a name, as in timeout=20s";
+  if (resourceMeta.some(({ name }) => name === word))
+    return `${word} is a meta attribute, as in meta ${word}=VALUE`;
+  return context.isStatement([word, ...words.rest()])
     ? `${word} begins a new statement; remove the backslash before it`
     : undefined;
 }
@@ -191,7 +196,7 @@ function refuseMeant(
   context: ParseContext,
 ): void {
   const isInterval = isModern(context)
-    ? !attrs.has("interval") && /^\d+(ms|s|m|min|h)?$/.test(word)
+    ? !attrs.has("interval") && DURATION.test(word)
     : !/^[\w.-]+$/.test(word);
   if (isInterval)
     throw new LanguageError(`operation ${operation}: ${word} needs a name, as in interval=${word}`);

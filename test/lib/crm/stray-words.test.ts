@@ -38,6 +38,8 @@ test.each([
   ["30s", "30s needs a name, as in interval=30s"],
   ["interval 30s", "interval needs a value"],
   ["interval=30s timeout 20s", "timeout needs a value"],
+  ["interval=30s 20s", "a time needs a name"],
+  ["interval=30s target-role Stopped", "target-role is a meta attribute"],
   ["interval=30s parms a=1", "params"],
   ["interval=30s timeout=2 min", "write the unit min directly after its number"],
   ["interval=30s stop timeout=300s", "stop needs an op of its own"],

@@ -156,13 +156,16 @@ function joined(places: readonly TextRange[]): readonly TextRange[] {
   return all;
 }
 
+/** No pattern matches these. Each operation in the status has two, such as `transition-key`. */
+const ONLY_NUMBERS = /^[\da-f:;-]+$/;
+
 function passwordPlaces(name: string, value: string, isSecret: SecretTest): readonly TextRange[] {
   if (isSecret(name, value)) return [[0, value.length]];
   // In `Token token=KEY`, the name marks the secret. Base64 can end in what only looks like one.
   const isHeader = name === "webhook_authorization" && value !== "";
   if (isHeader && (value.endsWith("=") || namedPlaces(value, isSecret).length === 0))
     return [CREDENTIALS.exec(value)!.indices![1]!];
-  if (!/[\s=:@]/.test(value)) return [];
+  if (!/[\s=:@]/.test(value) || ONLY_NUMBERS.test(value)) return [];
   const logins = CONNECTION_NAME.test(name) ? [BARE_LOGIN.exec(value)] : [];
   const unnamed = [...logins, ...UNNAMED.flatMap((pattern) => [...value.matchAll(pattern)])]
     .map((found) => found?.indices?.[1])

@@ -137,7 +137,7 @@ export class Forecast {
   private side(nodes: readonly string[], others: readonly string[]): Side {
     const votes = this.votesOfSide(nodes, others);
     const question = this.questionOf(nodes, votes);
-    const { now, lost, isQuorate } = question;
+    const { lost, isQuorate } = question;
     const outcome = outcomeOf(question);
     const awaitsStops = isQuorate && this.isUnique(votes);
     const noticeOf = (isFenced: boolean): Millis =>
@@ -157,7 +157,7 @@ export class Forecast {
       votes,
       isQuorate,
       outcome,
-      after: layoutOf(readStatus(outcome.doc, now, { pending: false }), this.reachable(nodes)),
+      after: layoutOf(outcome.status, this.reachable(nodes)),
       changes: outcome.changes.flatMap((change) => seen(change) ?? []),
     };
   }
@@ -190,7 +190,7 @@ export class Forecast {
     const { now, durationOf, votes } = this.facts;
     const rest = side.nodes.filter((name) => name !== node);
     const { isQuorate } = votesOf(votesLater(votes, side.votes), side.nodes, rest);
-    const { doc } = outcomeOf({
+    const { status } = outcomeOf({
       doc: side.outcome.doc,
       now,
       lost: [node],
@@ -202,9 +202,6 @@ export class Forecast {
       lossMs: this.lossMs,
       isQuorumUnique: this.isUnique(side.votes),
     });
-    return {
-      isQuorate,
-      after: layoutOf(readStatus(doc, now, { pending: false }), this.reachable(rest)),
-    };
+    return { isQuorate, after: layoutOf(status, this.reachable(rest)) };
   }
 }

@@ -25,9 +25,10 @@ export class Story {
   /** Adds a plan that begins when the one before has ended. */
   add(changes: readonly Consequence[], execution: Execution): void {
     const began = this.endMs;
+    const done = doneIn(execution);
     for (const change of changes) {
       const steps = change.steps
-        .filter(({ task }) => isDone(change, task, execution))
+        .filter(({ task }) => isDone(change, task, done))
         .map((step) => ({
           ...step,
           beginMs: step.beginMs + began,
@@ -70,18 +71,28 @@ export class Story {
   }
 }
 
-function isDone({ resource, from, to }: Consequence, task: string, { steps }: Execution): boolean {
+const fencingKey = (node: string | undefined): string => `${node} fenced`;
+const operationKey = (resource: string, task: string, node: string | undefined): string =>
+  `${node} ${task} ${withoutInstance(resource)}`;
+
+/** Returns the keys of the fencings and operations that were carried out. */
+function doneIn({ steps }: Execution): ReadonlySet<string> {
+  const done = new Set<string>();
+  for (const step of steps) {
+    if (step.kind === "fence") done.add(fencingKey(step.node));
+    if (step.kind === "resource") done.add(operationKey(step.resource, step.operation, step.node));
+  }
+  return done;
+}
+
+function isDone(
+  { resource, from, to }: Consequence,
+  task: string,
+  done: ReadonlySet<string>,
+): boolean {
   if (resource === undefined) return true;
   const node = LEAVING.has(task) ? from : to;
-  const isFenced = steps.some((step) => step.kind === "fence" && step.node === node);
   return (
-    (task === "stop" && isFenced) ||
-    steps.some(
-      (step) =>
-        step.kind === "resource" &&
-        withoutInstance(step.resource) === withoutInstance(resource) &&
-        step.operation === task &&
-        step.node === node,
-    )
+    (task === "stop" && done.has(fencingKey(node))) || done.has(operationKey(resource, task, node))
   );
 }

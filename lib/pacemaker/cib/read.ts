@@ -245,7 +245,7 @@ function readNodes(xml: XmlElement | undefined): CibNode[] {
 }
 
 function defaultsOf(root: XmlElement, name: string): readonly XmlElement[] {
-  const found = findFirst(root, name);
+  const found = findFirst(sectionOf(root, "configuration") ?? root, name);
   return found === undefined ? [] : childrenOf(found, "meta_attributes");
 }
 

@@ -40,7 +40,8 @@ export function provesStopped({ operation, intervalMs, rc, status }: LastResult)
 }
 
 export function lastEntry(resource: XmlElement): XmlElement | undefined {
-  return resource.children.find((entry) => idOf(entry) === `${idOf(resource)}_last_0`);
+  const id = `${idOf(resource)}_last_0`;
+  return resource.children.find((entry) => idOf(entry) === id);
 }
 
 /**

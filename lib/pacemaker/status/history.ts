@@ -1,6 +1,7 @@
 /** Parses operation histories, sorts them by age and finds the last start and stop (RULES.md "Histories"). */
 
 import { Exit } from "../../base/exit.ts";
+import { memoized } from "../../base/memoized.ts";
 import { mergeSort } from "../../base/sorting.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { ClusterOptions } from "./options.ts";
@@ -155,14 +156,19 @@ function activeWindow(operations: readonly Operation[]): { start: number; stop: 
   return { start, stop };
 }
 
-/** Parses one `lrm_resource`. Entries that are equally old end up in reverse document order. */
-export function parseHistory(node: NodeState, xml: XmlElement): ResourceHistory {
+/** A forecast reads the status again after each plan, and most histories are then the same elements. */
+const sortedOperations = memoized((xml: XmlElement): readonly Operation[] => {
   const entries: Operation[] = [];
   for (let i = xml.children.length - 1; i >= 0; i--) {
     const entry = xml.children[i]!;
     if (entry.name === "lrm_rsc_op") entries.push(parseOperation(entry));
   }
-  const operations = entries.length < 2 ? entries : mergeSort(entries, compareAge);
+  return entries.length < 2 ? entries : mergeSort(entries, compareAge);
+});
+
+/** Parses one `lrm_resource`. Entries that are equally old end up in reverse document order. */
+export function parseHistory(node: NodeState, xml: XmlElement): ResourceHistory {
+  const operations = sortedOperations(xml);
   const { start, stop } = activeWindow(operations);
   return { node, id: idOf(xml), xml, operations, startIndex: start, stopIndex: stop };
 }

@@ -1,14 +1,14 @@
 /** What a node does not stop when it loses quorum. Once it is lost, the scheduler no longer reads that from its history. */
-import type { Instant } from "../../base/time/instant.ts";
+import { memoized } from "../../base/memoized.ts";
+import { asLocal, type Instant, type LocalInstant } from "../../base/time/instant.ts";
 import { attr, idOf, withAttrs, withChildren, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, cibDoc, withSection } from "../cib/document.ts";
-import { upgradedIfPossible } from "../cib/upgrade.ts";
+import { type CibDoc, withSection } from "../cib/document.ts";
 import { primitivesNamed } from "./dependencies.ts";
 import { contextOf } from "./nvsets.ts";
 import { defineOperation, intervalOf, operationsOf } from "./operations.ts";
 import { Role, ticketRole } from "./roles.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
-import { readStatus } from "./status.ts";
+import { statusAt } from "./status.ts";
 import { leavesOf } from "./tree.ts";
 
 const ONLINE = { in_ccm: "true", crmd: "online", join: "member" };
@@ -40,6 +40,11 @@ function freezesIn(status: ClusterStatus): readonly Freeze[] {
   });
 }
 
+/** Forecasts ask for the loss of one node after the other. While those nodes are online, that is the same CIB each time. */
+const leftAloneAt = memoized((root: XmlElement) =>
+  memoized((time: LocalInstant) => leftAloneIn(statusAt(root, time))),
+);
+
 /** Returns by node id the resources that are unmanaged or blocked there, as these nodes read it. */
 export function leftAloneOn(
   doc: CibDoc,
@@ -53,7 +58,10 @@ export function leftAloneOn(
     "status",
     (all) => all && withChildren(all, all.children.map(online)),
   );
-  const status = readStatus(upgradedIfPossible(cibDoc(root)), now);
+  return leftAloneAt(root)(asLocal(now));
+}
+
+function leftAloneIn(status: ClusterStatus): ReadonlyMap<string, readonly LeftAlone[]> {
   const frozen = freezesIn(status).filter(({ ticket }) => !status.tickets.get(ticket)?.granted);
   const leftAlone = (resource: ResourceState): readonly LeftAlone[] => {
     const { managed, blocked, name, role } = resource;

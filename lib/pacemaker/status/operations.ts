@@ -159,14 +159,14 @@ function operationMeta(
 ): Map<string, string> {
   const meta = new Map<string, string>();
   const config = resource.config.kind === "primitive" ? resource.config : undefined;
-  const input: RuleInput = {
-    operation: { name: task, intervalMs },
-    ...(config === undefined
-      ? {}
+  const operation = { name: task, intervalMs };
+  const input: RuleInput =
+    config === undefined
+      ? { operation }
       : {
+          operation,
           resource: { class: config.standard, provider: config.provider, type: config.agent },
-        }),
-  };
+        };
   const isProbe = task === "monitor" && intervalMs === 0;
   if (op !== undefined) {
     for (const [name, value] of op.attrs) meta.set(name, value);

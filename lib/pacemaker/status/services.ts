@@ -291,17 +291,18 @@ function runningHealth(
   return gaps[0] ?? { condition: cause ? "degraded" : "healthy", node: node.name, cause };
 }
 
+const degradedHistories = memoized(({ histories }: ClusterStatus) =>
+  histories.filter(({ operations }) => operations.at(-1)?.rc === Exit.degraded),
+);
+
 function whyDegraded(
   status: ClusterStatus,
   parts: readonly ResourceState[],
   node: NodeState,
 ): string | undefined {
-  const histories = status.histories.filter(
-    (one) => one.node === node && parts.some(({ name }) => name === one.id),
-  );
-  const last = histories
-    .flatMap(({ operations }) => operations.at(-1) ?? [])
-    .find(({ rc }) => rc === Exit.degraded);
+  const last = degradedHistories(status)
+    .find((one) => one.node === node && parts.some(({ name }) => name === one.id))
+    ?.operations.at(-1);
   return last && (attr(last.xml, "exit-reason") || "its agent says so");
 }
 

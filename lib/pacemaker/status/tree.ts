@@ -74,7 +74,7 @@ export function anyPart(resource: ResourceState, test: (part: ResourceState) => 
 
 /** Returns an id without a trailing ":N". */
 export function withoutInstance(id: string): string {
-  return id.replace(/:\d+$/, "");
+  return id.includes(":") ? id.replace(/:\d+$/, "") : id;
 }
 
 /**

@@ -1,6 +1,9 @@
-/** How long each screen of the web UI takes with 100 services. On a loaded machine, the processor time is what counts. */
+/**
+ * How long each screen of the web UI takes with 100 services: `npm run bench screens [groups] [mixed]`. On a loaded machine, the processor
+ * time is what counts.
+ */
 import { loadavg } from "node:os";
-import type { Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { LabPage, openBrowser } from "../e2e/browser.ts";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
 import { Lab, until } from "../e2e/hosts.ts";
@@ -10,78 +13,121 @@ import { useOf } from "./pages.ts";
 const SERVICES = 100;
 const LIMIT_MS = 120_000;
 
-/** By path, a text that appears last. */
-const SCREENS: Readonly<Record<string, string | RegExp>> = {
-  "/": "Failover",
-  "/why": "s99",
-  "/why/s1": "What would change",
-  "/history": "As a table",
-  "/what-if?dead=server7": /^What the cluster would do/,
-  "/nodes": "Finding:",
-  "/cluster": "Download",
-  "/change": "See what happens",
-  "/log": /Result of/,
+/** By path, a text from each answer of the server that the screen needs. */
+const SCREENS: Readonly<Record<string, readonly (string | RegExp)[]>> = {
+  "/": ["Failover"],
+  "/why": ["s99"],
+  "/why/s1": ["What would change"],
+  "/history": ["As a table"],
+  "/what-if?dead=server7": [/^What the cluster would do/],
+  "/nodes": ["The standbys have not been checked"],
+  "/cluster": ["is not in maintenance", /^There is no order or colocation|^s99$/],
+  "/change": ["See what happens"],
+  "/log": ["The log of all", /Result of/],
 };
 
-function configuration(): string {
-  const lines = Array.from({ length: SERVICES }, (_, at) => {
-    const part = (role: string): string =>
-      `primitive s${at}-${role} ocf:pacemaker:Dummy op monitor interval=600s meta quorate-service=s${at}`;
-    return [part("address"), part("unit"), `group s${at} s${at}-address s${at}-unit`];
-  });
-  return ["primitive power stonith:fence_lab", ...lines.flat(), "commit"].join("\n");
+const primitive = (id: string, service: string): string =>
+  `primitive ${id} ocf:pacemaker:Dummy op monitor interval=600s meta quorate-service=${service}`;
+
+function group(name: string): readonly string[] {
+  const parts = [`${name}-address`, `${name}-unit`];
+  return [...parts.map((id) => primitive(id, name)), `group ${name} ${parts.join(" ")}`];
 }
 
-async function measure(lab: Lab, page: Page): Promise<void> {
+/** Of ten services, one is a clone and seven are groups. Two are primitives that depend on the clone, on a group and on each other. */
+function mixedService(at: number): readonly string[] {
+  const name = `s${at}`;
+  const first = at - (at % 10);
+  const after = (other: number): string =>
+    `order ${name}-after-s${other} Mandatory: s${other} ${name}`;
+  const beside = (other: number): string =>
+    `colocation ${name}-with-s${other} inf: ${name} s${other}`;
+  if (at === first)
+    return [primitive(`${name}-unit`, name), `clone ${name} ${name}-unit meta interleave=true`];
+  if (at === first + 1) return [...group(name), after(first), beside(first)];
+  if (at === first + 2) return [...group(name), `location ${name}-home ${name} 100: server7`];
+  if (at < first + 8) return group(name);
+  const needed = at === first + 8 ? first + 1 : at - 1;
+  return [primitive(name, name), after(needed), beside(needed)];
+}
+
+interface Input {
+  readonly nodes: number;
+  /** Returns the lines of crm for a service. */
+  readonly service: (at: number) => readonly string[];
+}
+
+export const PARTS: Readonly<Record<string, Input>> = {
+  groups: { nodes: 3, service: (at) => group(`s${at}`) },
+  mixed: { nodes: 5, service: mixedService },
+};
+
+/** Loads the page anew, and prints how long it takes until the screen is whole. */
+async function visit(lab: Lab, page: Page, address: string, path: string): Promise<void> {
   const server = async (): Promise<number> =>
     (await useOf(lab, "server6")).reduce((sum, { seconds }) => sum + seconds, 0);
   const tools = await page.context().newCDPSession(page);
   await tools.send("Performance.enable", { timeDomain: "threadTicks" });
-  for (const [path, last] of Object.entries(SCREENS)) {
-    const [before, begun] = [await server(), performance.now()];
-    await page.goto(path);
+  const [before, begun] = [await server(), performance.now()];
+  await page.goto(address + path);
+  for (const text of SCREENS[path] ?? []) {
     // Playwright's own wait soon looks only twice a second.
-    const look = async () => (await page.getByText(last).first().isVisible()) || undefined;
-    await until(`${last} on ${path}`, LIMIT_MS, look, undefined, 40);
-    const ms = performance.now() - begun;
-    const { metrics } = await tools.send("Performance.getMetrics");
-    const browser = metrics.find(({ name }) => name === "TaskDuration")?.value ?? Number.NaN;
-    const used = `server ${((await server()) - before).toFixed(2)} s, browser ${browser.toFixed(2)} s`;
-    console.log(
-      `${path}: ${ms.toFixed(0)} ms at load ${loadavg()[0]?.toFixed(1)}; processor: ${used}`,
-    );
+    const look = async () => (await page.getByText(text).first().isVisible()) || undefined;
+    await until(`${text} on ${path}`, LIMIT_MS, look, undefined, 40);
   }
+  const ms = performance.now() - begun;
+  const { metrics } = await tools.send("Performance.getMetrics");
+  await tools.detach();
+  const browser = metrics.find(({ name }) => name === "TaskDuration")?.value ?? Number.NaN;
+  const used = `server ${((await server()) - before).toFixed(2)} s, browser ${browser.toFixed(2)} s`;
+  console.log(
+    `${path}: ${ms.toFixed(0)} ms at load ${loadavg()[0]?.toFixed(1)}; processor: ${used}`,
+  );
 }
 
-export async function run(): Promise<void> {
-  await requirePackages(LAB);
-  const lab = Lab.open(
-    `screens${process.pid}`,
-    "3",
-    "--form=nodelist",
-    "--transport=knet",
-    "--secauth",
-  );
-  const browser = await openBrowser();
-  let served: LabPage | undefined;
+async function measure(lab: Lab, browser: Browser): Promise<void> {
+  const served = await LabPage.open(lab);
   try {
-    await startNodes(lab);
-    await allOnline(lab, "server6");
-    await lab.must(
-      "server6",
-      `crm -F configure << 'END'\n${configuration()}\nEND\ncrm_resource --wait`,
-      300_000,
-    );
-    served = await LabPage.open(lab);
-    const page = await browser.newPage({ baseURL: served.address });
+    const page = await browser.newPage();
     page.setDefaultTimeout(LIMIT_MS);
     for (const round of ["the first visit", "the second visit"]) {
       console.log(round);
-      await measure(lab, page);
+      for (const path of Object.keys(SCREENS)) await visit(lab, page, served.address, path);
     }
+    await page.close();
   } finally {
-    await browser.close();
-    served?.process.kill();
-    lab.down();
+    served.process.kill();
+  }
+}
+
+export async function configure(lab: Lab, { service }: Input): Promise<void> {
+  await startNodes(lab);
+  await allOnline(lab, "server6");
+  const services = Array.from({ length: SERVICES }, (_, at) => service(at)).flat();
+  const lines = ["primitive power stonith:fence_lab", ...services, "commit"].join("\n");
+  await lab.must(
+    "server6",
+    `crm -F configure << 'END'\n${lines}\nEND\ncrm_resource --wait`,
+    300_000,
+  );
+}
+
+export async function run(words: readonly string[]): Promise<void> {
+  await requirePackages(LAB);
+  for (const name of words.length > 0 ? words : Object.keys(PARTS)) {
+    const input = PARTS[name];
+    if (input === undefined)
+      throw new Error(`there is no ${name}; there is ${Object.keys(PARTS).join(", ")}`);
+    console.log(`## ${name}, on ${input.nodes} nodes`);
+    const ring = ["--form=nodelist", "--transport=knet", "--secauth"];
+    const lab = Lab.open(`screens${process.pid}`, String(input.nodes), ...ring);
+    const browser = await openBrowser();
+    try {
+      await configure(lab, input);
+      await measure(lab, browser);
+    } finally {
+      await browser.close();
+      lab.down();
+    }
   }
 }

@@ -1,5 +1,5 @@
 /** Which lines the board shows: those that a filter selects, with some groups folded into one line. */
-import type { CellCondition, NodeRow, ResourceRow } from "./now/snapshot-schema.ts";
+import type { CellCondition, NodeRow, ResourceRow, Snapshot } from "./now/snapshot-schema.ts";
 import { mainCell, shownCells } from "./tracks.ts";
 
 const RUNNING: ReadonlySet<CellCondition> = new Set<CellCondition>([
@@ -106,6 +106,15 @@ export function withWholeServices(rows: readonly ResourceRow[]): readonly Resour
       .map((part) => ({ ...part, parent: row.id, about: part.purpose ?? part.about }));
     return [{ ...row, about: "service" }, ...parts];
   });
+}
+
+/** Above these, the board is small, and can leave out what is as usual. */
+const MOST_NODES = 10;
+const MOST_RESOURCES = 30;
+
+/** A large board takes the whole width of the screen, and leaves no room for outlooks. */
+export function isLargeBoard({ nodes, resources }: Pick<Snapshot, "nodes" | "resources">): boolean {
+  return nodes.length > MOST_NODES || resources.length > MOST_RESOURCES;
 }
 
 /** Returns the rows with one line for each of these groups and services. */

@@ -4,13 +4,14 @@
  */
 
 import { isRejection, type Rejection } from "../../base/error.ts";
+import { lazy } from "../../base/lazy.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import { attr, withAttr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts";
 import { withWholeStarts } from "../cib/service-stops.ts";
 import { upgradeRoot } from "../cib/upgrade.ts";
 import { predictedPlan } from "../manager/decisions/controller/loops.ts";
-import { type Consequence, consequences } from "../simulate/consequences.ts";
+import { type Consequence, consequences, type PredictedChanges } from "../simulate/consequences.ts";
 import type { DurationOf, Outage } from "../simulate/timetable.ts";
 
 export interface EditPlan {
@@ -92,12 +93,34 @@ export function planChange(
   now: Instant,
   recorded?: DurationOf,
 ): EditPlan | Rejection {
-  const before = upgradeRoot(live.root);
-  const after = upgradeRoot(withWholeStarts(live.root, changed));
-  if (isRejection(before)) return before;
-  if (isRejection(after)) return after;
-  const anyway = consequences(cibDoc(before.root), now, predictedPlan, recorded).changes;
-  const { changes: then, loop } = consequences(cibDoc(after.root), now, predictedPlan, recorded);
+  return changePlanner(live, now, recorded)(changed);
+}
+
+/** Returns `planChange` for several changes of one CIB. What the cluster does without them is predicted only once. */
+export function changePlanner(
+  live: CibDoc,
+  now: Instant,
+  recorded?: DurationOf,
+): (changed: XmlElement) => EditPlan | Rejection {
+  const predict = (root: XmlElement): PredictedChanges | Rejection => {
+    const upgraded = upgradeRoot(root);
+    if (isRejection(upgraded)) return upgraded;
+    return consequences(cibDoc(upgraded.root), now, predictedPlan, recorded);
+  };
+  const unchanged = lazy(() => predict(live.root));
+  return (changed) => {
+    const before = unchanged();
+    if (isRejection(before)) return before;
+    const after = predict(withWholeStarts(live.root, changed));
+    return isRejection(after) ? after : planOf(live, before, after);
+  };
+}
+
+function planOf(
+  live: CibDoc,
+  { changes: anyway }: PredictedChanges,
+  { changes: then, loop }: PredictedChanges,
+): EditPlan {
   const changes = without(then, anyway);
   const subjects = new Set(changes.map(subjectOf));
   const prevented = without(anyway, then).filter((change) => !subjects.has(subjectOf(change)));

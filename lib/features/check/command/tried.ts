@@ -2,6 +2,7 @@
 
 import { ofKind } from "../../../base/remedy-kinds.ts";
 import { withDanger } from "../../../base/suggested-command.ts";
+import type { XmlElement } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { listObjects } from "../../../crm/objects.ts";
 import type { AgentPort } from "../../../crm/ports.ts";
@@ -137,6 +138,10 @@ export const TOO_MANY = "there was too much to try; fix the others first";
 /** Above so many objects, one attempt takes longer than the check itself. */
 const MOST_OBJECTS_FOR_NOTICES = 1000;
 
+/** Returns whether the advice of notices is left untried. */
+export const sparesNotices = (root: XmlElement, isThorough = true): boolean =>
+  !isThorough && listObjects(root).length > MOST_OBJECTS_FOR_NOTICES;
+
 /** Returns a finding whose commands say that they were not tried, and how to have them tried. */
 function untried<Finding extends CheckFinding>(finding: Finding): Finding {
   const danger = `not tried on a copy, because the configuration is large; "quorate check ${finding.topic}" tries it`;
@@ -228,10 +233,7 @@ export async function triedFindings<Finding extends CheckFinding>(
 ): Promise<readonly Finding[]> {
   const trier = new Trier(bench);
   const results = new Map<Finding, Finding | undefined>();
-  if (
-    bench.isThorough === false &&
-    listObjects(bench.facts.root).length > MOST_OBJECTS_FOR_NOTICES
-  ) {
+  if (sparesNotices(bench.facts.root, bench.isThorough)) {
     const spared = findings.filter(
       ({ level, remedies }) => level === "notice" && canBeTried(remedies),
     );

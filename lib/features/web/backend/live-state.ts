@@ -13,6 +13,7 @@ import { survivalJson } from "../../../diagnosis/command/live-survival.ts";
 import { pastFinding } from "../../../diagnosis/command/past-findings.ts";
 import { startTrouble } from "../../../diagnosis/command/start-trouble.ts";
 import { survivalFindings } from "../../../diagnosis/command/survival-findings.ts";
+import { byAcknowledgement } from "../../../diagnosis/findings/acknowledged.ts";
 import { type CheckFinding, roleOf } from "../../../diagnosis/findings/finding.ts";
 import type { StartTrouble } from "../../../diagnosis/findings/not-running.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
@@ -32,6 +33,8 @@ import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { readStatus } from "../../../pacemaker/status/status.ts";
 import { recordedDurations } from "../../../tools/history/latest.ts";
 import { type MonitoredCib, openMonitoredCib } from "../../../tools/monitor/monitored-cib.ts";
+import { allFindings, type CollectedFacts, withTriedAdvice } from "../../check/command/check.ts";
+import { isLargeBoard, withWholeServices } from "../board-lines.ts";
 import type { WebNews } from "../messages.ts";
 import { clusterSnapshot, silentSnapshot } from "../now/cluster-snapshot.ts";
 import { outlooksOf } from "../now/outlooks.ts";
@@ -73,6 +76,9 @@ function statusOf(doc: CibDoc, now: Instant): ClusterStatus {
 const isTrouble = (one: CheckFinding): boolean =>
   one.topic === "state" && one.level !== "notice" && roleOf(one) !== "next-loss";
 
+const hasRoom = ({ nodes, resources }: Snapshot): boolean =>
+  !isLargeBoard({ nodes, resources: withWholeServices(resources) });
+
 /** Returns whether the same access rules apply in two CIBs. None apply as long as a CIB is not known. */
 function haveSameRules(before: XmlElement | undefined, after: XmlElement | undefined): boolean {
   if (before === after) return true;
@@ -111,7 +117,7 @@ class Follower {
   private checked: WholeResult | undefined;
   private readonly absent: AbsenceWatcher | undefined;
   private readonly evidence: EvidenceWatcher | undefined;
-  private readonly survival: SurvivalWatcher | undefined;
+  readonly survival: SurvivalWatcher | undefined;
   private first: Promise<Snapshot> | undefined;
   /** What the pages show. */
   private shown: Snapshot | undefined;
@@ -308,8 +314,10 @@ class Follower {
             hasQuorumDevice: ring.device !== undefined,
           }),
     });
-    const isQuiet = ring !== undefined && !findings.some(isTrouble);
-    const outlooks = isQuiet ? await this.outlooks({ ...present, survivals }, status, hasTime) : [];
+    const hasOutlooks = ring !== undefined && !findings.some(isTrouble) && hasRoom(present);
+    const outlooks = hasOutlooks
+      ? await this.outlooks({ ...present, survivals }, status, hasTime)
+      : [];
     const concerns = this.evidence?.addedTo(present.concerns, status, past) ?? present.concerns;
     const all = { ...present, concerns, outlooks, survivals };
     const snapshot = status.cib.status === undefined ? withoutStatus(all) : all;
@@ -378,15 +386,37 @@ export class LiveState {
 
   /** Returns the present state as a user can see it. From now on, changes are told to the audience. */
   async current(user: User | undefined): Promise<LiveSnapshot> {
-    const snapshot = await this.everything.current();
+    const whole = await this.everything.current();
+    const own = this.followerOf(user);
+    const snapshot = own === this.everything ? whole : await own.current();
+    return { snapshot, audience: own.audience };
+  }
+
+  /**
+   * Returns the open findings about some facts, with tried advice. What was computed for the pages from the same inputs is not computed
+   * again. Call `current` first, which learns what the user can see.
+   */
+  findings(
+    user: User | undefined,
+    session: Session,
+    collected: CollectedFacts,
+  ): Promise<readonly CheckFinding[]> {
+    const { facts, loss } = collected;
+    const { survival } = this.followerOf(user);
+    const answers = facts.cluster && survival?.answersFor(facts.cluster.status, loss);
+    const { open } = byAcknowledgement(facts.cluster?.root, allFindings(collected, false, answers));
+    return session === this.watchers.own
+      ? this.watchers.whole.advised(session, collected, open, true)
+      : withTriedAdvice(session, collected, open);
+  }
+
+  private followerOf(user: User | undefined): Follower {
     const sight = user && this.everything.sightOf(user);
-    if (user === undefined || sight === "administrator") {
-      return { audience: this.everything.audience, snapshot };
-    }
+    if (user === undefined || sight === "administrator") return this.everything;
     const name = userKey(user);
-    const own =
-      sight === "reader" ? this.readers : (this.limited.get(name) ?? this.followFor(name, user));
-    return { snapshot: await own.current(), audience: own.audience };
+    return sight === "reader"
+      ? this.readers
+      : (this.limited.get(name) ?? this.followFor(name, user));
   }
 
   /** Leaves the cluster alone for an audience that has no open page. */

@@ -4,11 +4,10 @@ import { listText } from "../../../base/list-text.ts";
 import { table } from "../../../base/table.ts";
 import { VERSION } from "../../../base/version.ts";
 import { lastStandbyResult } from "../../../diagnosis/command/standby-result.ts";
-import { byAcknowledgement } from "../../../diagnosis/findings/acknowledged.ts";
 import { versionsOf } from "../../../diagnosis/findings/facts.ts";
 import type { RuleId } from "../../../diagnosis/findings/ids.ts";
 import type { StandbyResult } from "../../../wire/standby-facts.ts";
-import { allFindings, collectFacts, withTriedAdvice } from "../../check/command/check.ts";
+import { collectFacts } from "../../check/command/check.ts";
 import { ago } from "../ages.ts";
 import { checkHeadline } from "../needs.ts";
 import { nodesReport } from "../nodes/report.ts";
@@ -56,9 +55,8 @@ export const answerCheck: RouteHandler = async (context) => {
     reader: context.session,
   });
   const { facts, unchecked } = collected;
-  const { open } = byAcknowledgement(facts.cluster?.root, allFindings(collected));
-  const found = await withTriedAdvice(session, collected, open);
   const { snapshot } = await context.live.current(context.request.user);
+  const found = await context.live.findings(context.request.user, session, collected);
   const { nodes } = snapshot;
   const shown =
     facts.cluster &&

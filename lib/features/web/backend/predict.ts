@@ -10,6 +10,7 @@ import type { Scenario } from "../../../diagnosis/forecast/scenario.ts";
 import type { NodeGap } from "../../../pacemaker/fencing/fencers.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import type { Consequence } from "../../../pacemaker/simulate/consequences.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import {
   fenceDevicesOf,
   type Layout,
@@ -128,9 +129,13 @@ function nextOf(forecast: Forecast, side: Side): readonly PredictedNext[] {
   });
 }
 
-/** Returns what would happen. @throws CrmError for names that are unknown, and failures that nobody would notice */
-export function predict(facts: WordedFacts, scenario: Scenario): Prediction {
-  const forecast = new Forecast(facts, scenario);
+/**
+ * Returns what would happen.
+ * @param known the status of that CIB, if it has been read already
+ * @throws CrmError for names that are unknown, and failures that nobody would notice
+ */
+export function predict(facts: WordedFacts, scenario: Scenario, known?: ClusterStatus): Prediction {
+  const forecast = new Forecast(facts, scenario, known);
   const { status, before } = forecast;
   const sides = forecast.sides();
   const [main, ...others] = sides;

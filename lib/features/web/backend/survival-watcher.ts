@@ -21,6 +21,8 @@ export class SurvivalWatcher {
   private readonly changes = new RelevantChanges();
   private outline = "";
   private inputs = "";
+  /** The answers for these inputs. */
+  private computed: readonly JudgedSurvival[] = [];
   private askedAt = Number.NEGATIVE_INFINITY;
   /** It takes a run of the scheduler, and is needed only if the inputs stay the same. */
   private expiry = (): number | undefined => undefined;
@@ -49,15 +51,21 @@ export class SurvivalWatcher {
     if (isRecent && !isUrgent) return this.answers;
     const facts = await lossFactsWithPast(session, status, this.reader, absences);
     this.facts = facts;
-    const votes = [...(facts?.votes.nodes ?? [])];
-    const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);
-    if (inputs !== this.inputs || status.now >= (this.expiry() ?? Number.POSITIVE_INFINITY)) {
-      this.answers = judgedSurvival(status, facts);
-      this.expiry = lazy(() => forecastExpiry(status));
-      this.inputs = inputs;
-    }
+    this.answers = this.answersFor(status, facts);
     this.outline = outline;
     this.askedAt = session.now();
     return this.answers;
+  }
+
+  /** Returns the answers for exactly these inputs. */
+  answersFor(status: ClusterStatus, facts: LossFacts | undefined): readonly JudgedSurvival[] {
+    const votes = [...(facts?.votes.nodes ?? [])];
+    const inputs = JSON.stringify([this.changes.see(status.cib.doc.root), facts, votes]);
+    if (inputs !== this.inputs || status.now >= (this.expiry() ?? Number.POSITIVE_INFINITY)) {
+      this.computed = judgedSurvival(status, facts);
+      this.expiry = lazy(() => forecastExpiry(status));
+      this.inputs = inputs;
+    }
+    return this.computed;
   }
 }

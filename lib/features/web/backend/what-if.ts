@@ -34,7 +34,8 @@ export const answerWhatIf: RouteHandler = async (context) => {
   if (isRejection(upgraded)) throw new CrmError(upgraded.text);
   const doc = cibDoc(upgraded.root);
   const now = clusterInstant(session);
-  const members = readStatus(doc, now).nodes.filter(({ kind }) => kind === "member");
+  const status = readStatus(doc, now);
+  const members = status.nodes.filter(({ kind }) => kind === "member");
   const prediction = predict(
     {
       doc,
@@ -44,6 +45,7 @@ export const answerWhatIf: RouteHandler = async (context) => {
       durationOf: knownDurations(doc, await recordedDurations(own)),
     },
     scenario,
+    status,
   );
   return { status: 200, body: JSON.stringify(prediction) };
 };

@@ -11,8 +11,15 @@ import { byAcknowledgement } from "../../../diagnosis/findings/acknowledged.ts";
 import type { CheckFinding } from "../../../diagnosis/findings/finding.ts";
 import { stateFindings } from "../../../diagnosis/findings/state.ts";
 import type { Unchecked } from "../../../diagnosis/findings/text.ts";
+import { RelevantChanges } from "../../../pacemaker/status/relevant-changes.ts";
 import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
-import { allFindings, collectFacts, withTriedAdvice } from "../../check/command/check.ts";
+import {
+  allFindings,
+  type CollectedFacts,
+  collectFacts,
+  withTriedAdvice,
+} from "../../check/command/check.ts";
+import { sparesNotices } from "../../check/command/tried.ts";
 import { withConnections } from "./request-connections.ts";
 import { TriedAdvice } from "./tried-advice.ts";
 
@@ -59,6 +66,7 @@ export class WholeCheck {
   private dueAt = 0;
   private running: Promise<void> | undefined;
   private readonly tried = new TriedAdvice();
+  private readonly changes = new RelevantChanges();
 
   constructor(private readonly session: Session) {}
 
@@ -86,6 +94,21 @@ export class WholeCheck {
     this.dueAt = 0;
   }
 
+  /** Like `withTriedAdvice`, for a session that can read everything. An attempt holds until the CIB changes in what matters. */
+  async advised(
+    session: Session,
+    collected: CollectedFacts,
+    findings: readonly CheckFinding[],
+    isThorough: boolean,
+  ): Promise<readonly CheckFinding[]> {
+    const root = collected.facts.cluster?.root;
+    if (root === undefined) return findings;
+    const state = `${this.changes.see(root)} ${sparesNotices(root, isThorough)}`;
+    return await this.tried.of(state, findings, (fresh) =>
+      withTriedAdvice(session, collected, fresh, isThorough),
+    );
+  }
+
   private async check(session: Session, asked: string): Promise<Omit<WholeResult, "at">> {
     const wanted = { file: undefined, version: VERSION, isUnattended: true };
     const collected = await collectFacts(session, wanted);
@@ -96,10 +119,8 @@ export class WholeCheck {
     const seen = { ...facts, votes, loops: facts.fencingLoops };
     const ofStatus = new Set(stateFindings(status, quorumDevice, seen).map(({ id }) => id));
     const others = allFindings({ facts, loss }, false, []).filter(({ id }) => !ofStatus.has(id));
-    const state = checkedState(status);
-    const findings = await this.tried.of(state, byAcknowledgement(root, others).open, (fresh) =>
-      withTriedAdvice(session, collected, fresh, false),
-    );
-    return { state, findings, unchecked };
+    const { open } = byAcknowledgement(root, others);
+    const findings = await this.advised(session, collected, open, false);
+    return { state: checkedState(status), findings, unchecked };
   }
 }

@@ -12,9 +12,8 @@ import { type CibDoc, cibDoc } from "../../../pacemaker/cib/document.ts";
 import { upgradeRoot } from "../../../pacemaker/cib/upgrade.ts";
 import { withoutCause } from "../../../pacemaker/history/masking.ts";
 import { schedule } from "../../../pacemaker/scheduler/schedule.ts";
-import type { DurationOf } from "../../../pacemaker/simulate/timetable.ts";
 import { withoutInstance } from "../../../pacemaker/status/tree.ts";
-import { planChange } from "../../../pacemaker/view/edit-plan.ts";
+import { changePlanner } from "../../../pacemaker/view/edit-plan.ts";
 import { tryCommands } from "../../../shell/draft.ts";
 import { openPorts } from "../../../shell/ports.ts";
 import { recordedDurations, resourceHistory } from "../../../tools/history/latest.ts";
@@ -48,18 +47,18 @@ interface Pricing {
   readonly session: Session;
   readonly ports: Ports;
   readonly doc: CibDoc;
-  readonly durations: DurationOf;
+  readonly planFor: ReturnType<typeof changePlanner>;
 }
 
 /** Returns an option with what it costs. If that cannot be planned, it says only what it said before. */
 async function priced(option: WhyOption, pricing: Pricing): Promise<WhyOption> {
-  const { session, ports, doc, durations } = pricing;
+  const { session, ports, doc, planFor } = pricing;
   const remedies = option.advice.map((one) => remedyBehind(one) ?? {});
   if (!remedies.every(canBePlanned)) return option;
   const words = remedies.map((one) => one.words?.slice(1).map(String) ?? []);
   try {
     const tried = await tryCommands(session, ports, doc, words);
-    const plan = planChange(doc, tried.doc.root, clusterInstant(session), durations);
+    const plan = planFor(tried.doc.root);
     if (isRejection(plan)) return option;
     const { headline, detail } = priceOf(plan.changes);
     return { ...option, text: [headline, detail, option.text].filter((part) => part).join(" ") };
@@ -92,7 +91,8 @@ export const answerWhy: RouteHandler = async (context) => {
   const past = await pastFailuresOf(reading, plan.status, name);
   const view = whyView(foresee(main, plan.status, now), { ...facts, past });
   const ports = openPorts(session);
-  const pricing = { session, ports, doc, durations: await recordedDurations(reading) };
+  const planFor = changePlanner(doc, now, await recordedDurations(reading));
+  const pricing = { session, ports, doc, planFor };
   const options: WhyOption[] = [];
   for (const option of view.options) options.push(await priced(option, pricing));
   const kept = isAdministrator

@@ -221,7 +221,7 @@ export const snapshotSchema = record({
   concerns: list(concernSchema, "What needs a person"),
   notices: list(concernSchema, "The other notices of `quorate check`"),
   moments: list(moment, "What happened in the last hour"),
-  outlooks: list(outlook, "What would happen next, if all is well now"),
+  outlooks: list(outlook, "What would happen next, if all is well now. Empty in a large cluster"),
   survivals: list(survival, "Whether each running service would run again if its node were lost"),
 });
 export type Snapshot = Output<typeof snapshotSchema>;

@@ -26,6 +26,8 @@ export function useAnswer<Answer>(path: string): readonly [Known<Answer>, () => 
   const shown = useRef(path);
   shown.current = path;
   useEffect(() => {
+    // The first state would make the page ask again.
+    if (version.value === undefined) return;
     let isWanted = true;
     let timer: number | undefined;
     const ask = async (isFirst = false) => {

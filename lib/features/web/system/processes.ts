@@ -6,6 +6,7 @@ import { monotonicMs } from "../../../runtime/clock.ts";
 import { selfCommand } from "../../../runtime/command-line.ts";
 import { reportReady } from "../../../runtime/daemonize.ts";
 import { diskErrorText } from "../../../runtime/disk-error.ts";
+import { compileEarly } from "../../../runtime/engine/jit-policy.ts";
 import { accountOf, uidOf } from "../../../runtime/ffi/accounts.ts";
 import { hideMemory } from "../../../runtime/ffi/hidden-memory.ts";
 import { onSignals } from "../../../runtime/signals.ts";
@@ -48,6 +49,7 @@ export async function runHttp(): Promise<ToolResult> {
 }
 
 export async function runBackend(session: Session): Promise<ToolResult> {
+  compileEarly("worker");
   const root = new SupervisorTasks(toSupervisor);
   const backend = new WebBackend(session, toSupervisor, root);
   return await serveSupervisor<WebRequest | RootAnswer | Unheard>((message) => {

@@ -101,7 +101,9 @@ export function Dependencies() {
   const [area, room] = useWidth();
   const [figures, setFigures] = useState<readonly Figure[]>();
   const [problem, setProblem] = useState("");
+  const version = snapshot.value?.cluster.version;
   useEffect(() => {
+    if (version === undefined) return;
     let isWanted = true;
     read<DependencyGraph>("/api/graph").then(
       ({ dependencies }) => {
@@ -114,7 +116,7 @@ export function Dependencies() {
     return () => {
       isWanted = false;
     };
-  }, [snapshot.value?.cluster.version]);
+  }, [version]);
   return (
     <section class="graph" aria-labelledby="graph">
       <header class="bar">

@@ -250,6 +250,7 @@ export function Nodes() {
     if (wanted !== "") chosen.value = wanted;
   });
   useEffect(() => {
+    if (conditions.value === undefined) return;
     void refresh();
     void runCheck();
   }, [conditions.value]);

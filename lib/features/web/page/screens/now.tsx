@@ -2,7 +2,13 @@
 import type { ResourceRow, Snapshot } from "../../now/snapshot-schema.ts";
 import "./now.css";
 import { computed, signal } from "@preact/signals";
-import { isFound, isUnwell, selectedRows, withWholeServices } from "../../board-lines.ts";
+import {
+  isFound,
+  isLargeBoard,
+  isUnwell,
+  selectedRows,
+  withWholeServices,
+} from "../../board-lines.ts";
 import { isUnusual } from "../../tracks.ts";
 import { now, snapshot, timed } from "../live.ts";
 import { ClusterTable, folded, Legend } from "../parts/board.tsx";
@@ -12,10 +18,6 @@ import { Facts } from "./now/facts.tsx";
 import { Failover } from "./now/failover.tsx";
 import { Hour } from "./now/hour.tsx";
 import { Needs, Notices } from "./now/needs.tsx";
-
-/** Above these, the board is small, and can leave out what is as usual. */
-const MOST_NODES = 10;
-const MOST_RESOURCES = 30;
 
 function Say({ state }: { readonly state: Snapshot }) {
   const { headline, detail } = state.cluster;
@@ -134,11 +136,10 @@ export function Now() {
       </section>
     );
   }
-  const isLarge = state.nodes.length > MOST_NODES || state.resources.length > MOST_RESOURCES;
   return (
     <>
       <Say state={state} />
-      {isLarge ? <LargeCluster state={state} /> : <SmallCluster state={state} />}
+      {isLargeBoard(state) ? <LargeCluster state={state} /> : <SmallCluster state={state} />}
       <Hour moments={state.moments} />
     </>
   );

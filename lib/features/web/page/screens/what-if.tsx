@@ -25,11 +25,14 @@ const nodes = computed(() => snapshot.value?.nodes);
 const resources = computed(() => snapshot.value?.resources);
 const version = computed(() => snapshot.value?.cluster.version);
 
+/** Clicks and changes come in bursts, so all questions but the first wait for the last of them. */
 const PAUSE_MS = 200;
+let hasAsked = false;
 /** The width of a button with its gap, in px. */
 const BUTTON = 48;
 
 async function ask(wanted: Scenario): Promise<void> {
+  hasAsked = true;
   const found = await send<Prediction>("/api/what-if", wanted).then(
     (prediction): Answer => ({ kind: "prediction", prediction }),
     (error: unknown): Answer => ({ kind: "refused", reason: reasonOf(error) }),
@@ -256,7 +259,7 @@ export function WhatIf() {
     const wanted = scenario.value;
     const isLoaded = nodes.value && resources.value && version.value !== undefined;
     if (!isLoaded || isNothing(wanted)) return;
-    const timer = setTimeout(() => void ask(wanted), PAUSE_MS);
+    const timer = setTimeout(() => void ask(wanted), hasAsked ? PAUSE_MS : 0);
     return () => clearTimeout(timer);
   });
   const found = answer.value;

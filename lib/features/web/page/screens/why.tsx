@@ -212,8 +212,8 @@ export function Why() {
   useSignalEffect(() => {
     const wanted = nameInPath();
     const isLoaded = resources.value && nodes.value && version.value !== undefined;
-    if (wanted === "") return;
-    const isKnown = isLoaded && answer.peek()?.name === wanted;
+    if (wanted === "" || !isLoaded) return;
+    const isKnown = answer.peek()?.name === wanted;
     const timer = setTimeout(() => void ask(wanted), isKnown ? PAUSE_MS : 0);
     return () => clearTimeout(timer);
   });

@@ -141,7 +141,7 @@ export function followHistory(): () => void {
       const shown = period.value;
       void selection.value;
       wasLatest = isLatest(shown, now.peek());
-      soon(PATIENCE_MS);
+      soon(asked === 0 ? 0 : PATIENCE_MS);
     }),
     effect(() => {
       void snapshot.value;

@@ -329,4 +329,32 @@ END`,
     await page.getByText("This page comes from server6.").waitFor();
     await press("Cancel");
   });
+
+  test("just after a node has died, Log shows the lines that it can get, and later all others once", async () => {
+    const lines = 600;
+    await lab.until("server8", "service corosync start");
+    await allOnline(lab, "server6");
+    for (const host of lab.hosts) {
+      const line = `$(date '+%b %d %T') ${host} pacemakerd [1] notice: marker %g of ${host}`;
+      await lab.must(host, `seq -f "${line}" ${lines} >> /var/log/pacemaker/pacemaker.log`);
+    }
+    await page.goto("/log?text=marker+1+of");
+    await page.getByText("The log of all three nodes.").waitFor();
+    await lab.power("off", "server7");
+    await page.goto("/log?text=marker");
+    await page.getByText("server7: it has not answered yet").waitFor();
+    const texts = page.locator("[data-line] .text");
+    expect(await texts.allTextContents()).toContain(`marker ${lines} of server6`);
+    await page
+      .getByText("The log of two nodes; server7 is unreachable.")
+      .waitFor({ timeout: 60_000 });
+    for (const last of [999, 2 * lines - 1]) {
+      await press("Earlier lines");
+      await texts.nth(last).waitFor();
+    }
+    const written = ["server6", "server8"].flatMap((host) =>
+      Array.from({ length: lines }, (_, at) => `marker ${at + 1} of ${host}`),
+    );
+    expect((await texts.allTextContents()).sort()).toEqual(written.sort());
+  });
 });

@@ -144,6 +144,7 @@ export const routeDocumentation: Readonly<Record<RouteName, RouteDocumentation>>
       resource: "Only lines that contain this name as a whole word",
       severity: "The least important one: error, warning, notice, info or debug",
       text: "Only lines that contain this text",
+      hurry: "1: do not wait for hosts that are much slower than the others",
     },
   },
   whatIf: {

@@ -18,6 +18,10 @@ import type { RouteContext } from "./route-handler.ts";
 
 /** How long the other hosts can take after the first of them. The lines of a late one follow with the next question. */
 const REST_MS = 4000;
+/** The same in a hurry. All hosts together get twice as long after this one, because a ring that has just lost a node carries nothing. */
+const HURRIED_MS = 250;
+/** The reason for a host that was not waited for. */
+export const AWAITED = "it has not answered yet";
 const UNREADABLE = "its answer cannot be read";
 const LIMITED =
   "its version of Quorate sends only the last 32 kB of each log, so earlier lines are neither shown nor searched. Upgrade it";
@@ -52,14 +56,16 @@ async function searchNewest(
 async function searchOthers(
   context: RouteContext,
   question: LogSearchQuestion,
+  nodes: readonly string[],
+  isHurried: boolean,
 ): Promise<HostResults> {
   const { own } = context;
-  const nodes = Object.keys(question.starts).filter((node) => node !== own.hostName);
   if (nodes.length === 0) return new Map();
   const asked = { ask: "log-search", ...question } as const;
-  const { answers, reason } = await askHostsIfPossible(own, asked, nodes, LOG_SEARCH_MS, REST_MS);
+  const [restMs, silence] = isHurried ? [HURRIED_MS, AWAITED] : [REST_MS, "it does not answer"];
+  const { answers, reason } = await askHostsIfPossible(own, asked, nodes, LOG_SEARCH_MS, restMs);
   const results = new Map<string, FoundOnHost | string>(
-    nodes.map((node) => [node, reason ?? "it does not answer"]),
+    nodes.map((node) => [node, reason ?? silence]),
   );
   for (const answer of answers) results.set(answer.node, resultOf(answer));
   const names = answers.filter(({ isUnknown }) => isUnknown).map(({ node }) => node);
@@ -71,17 +77,31 @@ async function searchOthers(
   return results;
 }
 
-/** Returns the results of all nodes for which the question has a start. */
+/**
+ * Returns the results of all nodes for which the question has a start.
+ * @param isHurried whether hosts that are much slower than this one are left out
+ */
 export async function searchHosts(
   context: RouteContext,
   question: LogSearchQuestion,
+  isHurried: boolean,
 ): Promise<HostResults> {
-  const { hostName } = context.own;
+  const { own, root } = context;
+  const { hostName } = own;
+  const nodes = Object.keys(question.starts).filter((node) => node !== hostName);
+  const local =
+    hostName in question.starts ? root.run("searchLog", searchOn(hostName, question)) : undefined;
+  const giveUp = async (): Promise<HostResults> => {
+    await local;
+    await own.sleep(2 * HURRIED_MS);
+    return new Map(nodes.map((node) => [node, AWAITED]));
+  };
+  // Without lines of this host, there is nothing to show sooner.
+  const hurries = isHurried && local !== undefined;
+  const asked = searchOthers(context, question, nodes, hurries);
   const [here, others] = await Promise.all([
-    hostName in question.starts
-      ? context.root.run("searchLog", searchOn(hostName, question))
-      : undefined,
-    searchOthers(context, question),
+    local,
+    hurries ? Promise.race([asked, giveUp()]) : asked,
   ]);
   return here === undefined ? others : new Map([[hostName, resultOf(here)], ...others]);
 }

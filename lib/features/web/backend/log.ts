@@ -14,7 +14,7 @@ import { type NodePart, type Page, pageOf } from "../log/pages.ts";
 import type { LogAnswer, MissingLog } from "../log/schema.ts";
 import { historyFor } from "./history-access.ts";
 import type { LiveState } from "./live-state.ts";
-import { type HostResults, searchHosts } from "./log-hosts.ts";
+import { AWAITED, type HostResults, searchHosts } from "./log-hosts.ts";
 import { numberIn, textIn } from "./query.ts";
 import type { RouteContext, RouteHandler } from "./route-handler.ts";
 
@@ -94,7 +94,12 @@ function withPlaces(
 
 function notShown(hostName: string, node: string, reason: string): MissingLog {
   const words = [...(node === hostName ? [] : ["ssh", node]), "tail", "-n", "200", LOG];
-  return { node, reason, command: commandText({ words }) };
+  return {
+    node,
+    reason,
+    command: commandText({ words }),
+    ...(reason === AWAITED && { isAwaited: true }),
+  };
 }
 
 /** Returns where a request begins, and in which direction it goes. @throws CrmError */
@@ -118,8 +123,10 @@ async function search(
 ): Promise<HostResults> {
   const now = (): number => context.session.clusterTime() * 1000;
   const from = now();
-  const results = await searchHosts(context, question());
-  return pages.noteClocks(results, from, now()) ? await searchHosts(context, question()) : results;
+  const isHurried = numberIn(context.request, "hurry") === 1;
+  const ask = (): Promise<HostResults> => searchHosts(context, question(), isHurried);
+  const results = await ask();
+  return pages.noteClocks(results, from, now()) ? await ask() : results;
 }
 
 function gapsIn(results: HostResults, hostName: string): Pick<LogAnswer, "missing" | "limited"> {

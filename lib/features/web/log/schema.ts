@@ -15,7 +15,12 @@ const logLine = record({
 export type LogLine = Output<typeof logLine>;
 
 /** A node whose log is missing, and how to see it. */
-const missingLog = record({ node: text(), reason: text(), command: text("How to see its log") });
+const missingLog = record({
+  node: text(),
+  reason: text(),
+  command: text("How to see its log"),
+  isAwaited: optional(flag("It was not waited for, because of `hurry`")),
+});
 export type MissingLog = Output<typeof missingLog>;
 
 /** A node of whose log a part is missing. */

@@ -14,6 +14,10 @@ export type LogQuestion = Readonly<
 >;
 export type LogSide = "before" | "after";
 
+/** The first answer waits for no slow host. If it lacks one, its lines stay only until a whole answer replaces them. */
+export const isProvisional = ({ missing }: LogAnswer): boolean =>
+  missing.some(({ isAwaited }) => isAwaited);
+
 export class LogView {
   readonly question: LogQuestion;
   readonly answer = signal<LogAnswer | undefined>(undefined);
@@ -78,8 +82,10 @@ export class LogView {
 
   private async ask(way: LogSide): Promise<LogAnswer | undefined> {
     if (this.isClosed) return undefined;
-    const last = this.answer.peek()?.last;
-    const place = last === undefined ? {} : { at: "", [way]: String(last) };
+    const known = this.answer.peek();
+    const last = known === undefined || isProvisional(known) ? undefined : known.last;
+    const start = known === undefined ? { hurry: "1" } : {};
+    const place = last === undefined ? start : { at: "", [way]: String(last) };
     const given = Object.entries({ ...this.question, ...place }).filter(
       ([, value]) => value !== "",
     );
@@ -91,7 +97,7 @@ export class LogView {
         return await this.ask("after");
       }
       batch(() => this.take(answer, way));
-      return answer;
+      return isProvisional(answer) ? await this.ask(way) : answer;
     } catch (error) {
       this.trouble.value = reasonOf(error);
       return undefined;

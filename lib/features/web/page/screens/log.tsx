@@ -11,13 +11,15 @@ import { Command } from "../parts/command.tsx";
 import { Mark, type MarkSpec } from "../parts/marks.tsx";
 import { NameFilters } from "../parts/name-filter.tsx";
 import { go, query } from "../router.ts";
-import { type LogQuestion, type LogSide, LogView } from "./log-data.ts";
+import { isProvisional, type LogQuestion, type LogSide, LogView } from "./log-data.ts";
 import "./log.css";
 
 /** While somebody types, the server is not asked for every letter. */
 const PATIENCE_MS = 250;
 /** How far from its end the list still counts as being at its end. */
 const END_PX = 40;
+
+const READING = "Reading the log …";
 
 /** Only the address has the filter, so nothing stays of an earlier link. */
 function questionIn(given: URLSearchParams): LogQuestion {
@@ -41,15 +43,16 @@ const severityMarks: Readonly<Record<LogLine["severity"], MarkSpec | undefined>>
   debug: undefined,
 };
 
-function headline({ missing, nodes }: LogAnswer, chosen: string): string {
+function headline(answer: LogAnswer, chosen: string): string {
+  const { missing, nodes } = answer;
   const gone = missing.map(({ node }) => node);
   if (chosen !== "") return `The log of ${chosen}${gone.length > 0 ? " cannot be read" : ""}.`;
   const known = nodes.length - gone.length;
-  if (known <= 0) return "No log can be read.";
+  if (known <= 0) return isProvisional(answer) ? READING : "No log can be read.";
   if (gone.length === 0)
     return nodes.length === 1 ? "The log." : `The log of all ${numberWord(nodes.length)} nodes.`;
   const logs = `The log of ${numberWord(known)} ${known === 1 ? "node" : "nodes"}`;
-  return `${logs}; ${subject(gone, "nodes")} unreachable.`;
+  return `${logs}; ${subject(gone, "nodes")} ${isProvisional(answer) ? "still being asked" : "unreachable"}.`;
 }
 
 /** Nodes have the same sequence on every screen. */
@@ -294,7 +297,7 @@ export function Log() {
   }, [view]);
   const [known, trouble] = [view.answer.value, view.trouble.value];
   const nodes = inSequence(known?.nodes ?? []);
-  const waiting = trouble === "" ? "Reading the log …" : "The log cannot be shown.";
+  const waiting = trouble === "" ? READING : "The log cannot be shown.";
   return (
     <>
       <section class="say">

@@ -1,6 +1,12 @@
 /** The state is computed once for everybody who can see the same, and only while somebody looks. */
 import { expect, test } from "bun:test";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
+import type { Session } from "../../../../../lib/cli/tool.ts";
+import {
+  allFindings,
+  collectFacts,
+  withTriedAdvice,
+} from "../../../../../lib/features/check/command/check.ts";
 import { LiveState } from "../../../../../lib/features/web/backend/live-state.ts";
 import { RingWatcher } from "../../../../../lib/features/web/backend/ring-facts.ts";
 import {
@@ -23,14 +29,14 @@ class SlowHost extends MemoryHost {
   readonly news: WebNews[] = [];
   readonly live: LiveState;
   readonly ring: RingWatcher;
+  readonly own: Session;
   /** The whole check has deadlines too. */
   private readonly sleepers: (() => void)[] = [];
   private isWaiting = false;
 
   constructor(...options: readonly string[]) {
     super();
-    const text = ["nodes a b", "primitive R ocf:pacemaker:Dummy", ...options].join("\n");
-    this.files.set(CIB, writeXml(cluster(text).root));
+    this.configure(...options);
     this.env["CIB_file"] = CIB;
     const sleep = () =>
       new Promise<void>((resolve) => {
@@ -39,8 +45,14 @@ class SlowHost extends MemoryHost {
       });
     const session = { ...this.session("web"), sleep };
     const tell = (news: WebNews) => void this.news.push(news);
+    this.own = session;
     this.ring = new RingWatcher(session);
     this.live = new LiveState(session, () => session, tell, this.ring);
+  }
+
+  configure(...options: readonly string[]): void {
+    const text = ["nodes a b", "primitive R ocf:pacemaker:Dummy", ...options].join("\n");
+    this.files.set(CIB, writeXml(cluster(text).root));
   }
 
   /** Lets time pass, and returns the events that pages got meanwhile. */
@@ -113,23 +125,52 @@ test("a check that is old, or has not reached a host, does not vouch for the hos
   );
 });
 
-test("nothing is predicted until corosync has told the votes", async () => {
-  const host = new SlowHost(
-    "set stonith-enabled=true",
-    "primitive F stonith:fence_x",
-    "run F b",
-    "run R a",
-  );
-  const predicted = async () => {
+test.each([
+  { size: "a small", more: 28, outlooks: ["a", "b"] },
+  { size: "a large", more: 29, outlooks: [] },
+])(
+  "$size board has the outlooks $outlooks, and none until corosync has told the votes",
+  async ({ more, outlooks }) => {
+    const host = new SlowHost(
+      ...Array.from(
+        { length: more },
+        (_, at) => `primitive R${at} ocf:pacemaker:Dummy op monitor interval=10s timeout=20s\nrun R${at} a`,
+      ),
+      "set stonith-enabled=true",
+      "primitive F stonith:fence_x",
+      "run F b",
+      "run R a",
+    );
+    const predicted = async () => {
+      await host.live.current(undefined);
+      await host.pass(MINUTE_MS);
+      return (await host.live.current(undefined)).snapshot.outlooks.map(({ id }) => id);
+    };
+    host.ring.facts = async () => ({ nodes: [] });
+    expect(await predicted()).toEqual([]);
+    host.ring.knowledge = async () => ({
+      votes: votesFor(["a", "b"], { isTwoNode: true }),
+      timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
+    });
+    expect(await predicted()).toEqual(outlooks);
+  },
+);
+
+test("a check takes forecasts and tried advice from an earlier one only while the CIB is the same", async () => {
+  const running = ["set stonith-enabled=false", "run R a"];
+  const host = new SlowHost(...running);
+  const check = async () => {
     await host.live.current(undefined);
-    await host.pass(MINUTE_MS);
-    return (await host.live.current(undefined)).snapshot.outlooks.map(({ id }) => id);
+    const collected = await collectFacts(host.own, { file: undefined, version: "1" });
+    const kept = await host.live.findings(undefined, host.own, collected);
+    expect(kept).toEqual(await withTriedAdvice(host.own, collected, allFindings(collected)));
+    return kept;
   };
-  host.ring.facts = async () => ({ nodes: [] });
-  expect(await predicted()).toEqual([]);
-  host.ring.knowledge = async () => ({
-    votes: votesFor(["a", "b"], { isTwoNode: true }),
-    timers: { tokenMs: 1000, consensusMs: 1200, holdMs: 180, joinMs: 50 },
-  });
-  expect(await predicted()).toEqual(["a", "b"]);
+  const first = await check();
+  expect(first.length).toBeGreaterThan(0);
+  expect((await check()).filter((one) => !first.includes(one))).toEqual([]);
+  host.configure(...running, "state b standby");
+  const later = await check();
+  expect(later.map(({ id }) => id)).toContain("no-takeover");
+  expect(later.filter((one) => first.includes(one))).toEqual([]);
 });

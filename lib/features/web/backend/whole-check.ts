@@ -25,6 +25,8 @@ import { TriedAdvice } from "./tried-advice.ts";
 
 /** A host can change without any news, as when its disk fills up. */
 const RENEW_MS = 30_000;
+/** A check keeps this thread busy, so the state that has started it is sent first. */
+const HEAD_START_MS = 250;
 /** An older result is from a page that was open earlier, or its successor hangs. */
 const OUTDATED_MS = 3 * RENEW_MS;
 
@@ -75,7 +77,9 @@ export class WholeCheck {
     const [state, now] = [checkedState(status), this.session.now()];
     // The clock can be set back.
     if (state === this.last?.state && now < this.dueAt && this.dueAt - now <= RENEW_MS) return;
-    this.running ??= withConnections(this.session, (session) => this.check(session, state))
+    this.running ??= this.session
+      .sleep(HEAD_START_MS)
+      .then(() => withConnections(this.session, (session) => this.check(session, state)))
       .catch((error: unknown) => ({ state, findings: [], error: messageOf(error) }))
       .then((result) => {
         this.last = { ...result, at: this.session.now() };

@@ -1,6 +1,6 @@
 /** One line of time from the histories of several nodes, and the questions that it answers. */
 import { namesBundlePart } from "./members.ts";
-import type { ConfigurationEntry, HistoryEntry } from "./record.ts";
+import type { ConfigurationEntry, HistoryEntry, MembersEntry } from "./record.ts";
 
 /** How many entries `quorate history` shows if no time is given. */
 export const DEFAULT_ENTRIES = 50;
@@ -40,15 +40,48 @@ export function mergeEntries(
   return [...known.values()].sort(compareEntries);
 }
 
+/** Each side of a split records that it has lost the other, within this time. */
+export const SPLIT_MS = 60_000;
+/** Among how many losses before and after it the one of the other side is searched. */
+const NEIGHBOURS = 8;
+
+/** Returns whether two entries are the two sides of a split, and the first one is the smaller. */
+function isSmallerSide(one: MembersEntry, other: MembersEntry): boolean {
+  return (
+    other.members.length > one.members.length &&
+    Math.abs(other.at - one.at) < SPLIT_MS &&
+    other.lost.some((name) => one.members.includes(name)) &&
+    one.lost.some((name) => other.members.includes(name))
+  );
+}
+
+/** Returns the losses that the smaller side of a split has recorded, if that of the larger side is there too. */
+export function smallerSides(entries: readonly HistoryEntry[]): readonly MembersEntry[] {
+  const losses = entries.filter(isLoss);
+  return losses.filter((one, i) =>
+    losses
+      .slice(Math.max(0, i - NEIGHBOURS), i + NEIGHBOURS)
+      .some((other) => isSmallerSide(one, other)),
+  );
+}
+
+export const isLoss = (entry: HistoryEntry): entry is MembersEntry =>
+  entry.kind === "members" && entry.lost.length > 0;
+
+/** Returns the part of an id that all entries of one membership have in common. */
+export const roundOf = ({ id }: HistoryEntry): string => id.replace(/#.*/, "");
+
 /**
  * Removes entries that tell nothing new: a node that starts or returns records the configuration that it gets from the others and whether
- * there is quorum, even if others have recorded the same before.
+ * there is quorum, even if others have recorded the same before. In a split, the larger side tells whether the cluster has lost quorum.
  */
 export function withoutRepeats(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   let version: string | undefined;
   let isQuorate: boolean | undefined;
+  const apart = new Set(smallerSides(entries).map(roundOf));
   return entries.filter((entry) => {
     if (entry.kind === "quorum") {
+      if (!entry.isQuorate && apart.has(roundOf(entry))) return false;
       const isNews = entry.isQuorate !== isQuorate;
       isQuorate = entry.isQuorate;
       return isNews;

@@ -4,7 +4,13 @@ import { listText } from "../../base/list-text.ts";
 import type { Session } from "../../cli/tool.ts";
 import type { FencingEntry, HistoryEntry } from "../../pacemaker/history/record.ts";
 import { timeText } from "../../pacemaker/history/sentences.ts";
-import { type HistoryQuestion, mergeEntries } from "../../pacemaker/history/timeline.ts";
+import {
+  type HistoryQuestion,
+  isLoss,
+  mergeEntries,
+  roundOf,
+  SPLIT_MS,
+} from "../../pacemaker/history/timeline.ts";
 import { zoneOffset } from "../../runtime/zone.ts";
 import type { TimeSpan } from "../../wire/host-exchange.ts";
 import { type EarlyGap, earlyGap, timeApart } from "./gaps.ts";
@@ -30,6 +36,9 @@ export interface Filled {
 
 /** Each side of a split records a fencing under an id of its own, which ends with that of the operation. */
 const resultOf = ({ id, isDone }: FencingEntry): string => `${id.split("/").at(-1)} ${isDone}`;
+
+/** The others can notice a split before this host does. */
+const withLead = ({ from, to }: TimeSpan): TimeSpan => ({ from: Math.max(0, from - SPLIT_MS), to });
 
 /** Returns the notes about gaps. @param firstAt the time of the oldest entry that any host has */
 function gapNotes({ early, away }: Gaps, answer: OthersAnswer, firstAt: number): readonly string[] {
@@ -90,9 +99,15 @@ export class Filling {
       return isFull;
     };
     const { spans, answer, notes } = await this.ask(wanted, question.kinds, isEnough);
-    // What others send begins with a configuration from before that time.
-    const missed = (await found(answer.nodes)).filter(({ at }) =>
-      spans.some(({ from, to }) => at >= from && at <= to),
+    const losses = (await found(answer.nodes, { kinds: ["members"], to: wanted.to })).filter(
+      isLoss,
+    );
+    const splits = new Set(losses.filter((one) => one.joined.length === 0).map(roundOf));
+    // What others send begins before the gaps. Of that time, only their side of a split is new.
+    const missed = (await found(answer.nodes)).filter(
+      (entry) =>
+        splits.has(roundOf(entry)) ||
+        spans.some(({ from, to }) => entry.at >= from && entry.at <= to),
     );
     const told = isFull ? [] : notes;
     const isSilent = answer.failure !== undefined && told.length > 0;
@@ -149,7 +164,7 @@ export class Filling {
     };
     const answer = await askOthers(
       this.session,
-      { spans, kinds, isEnough: isDone },
+      { spans: spans.map(withLead), kinds, isEnough: isDone },
       this.patienceMs,
     );
     const firsts = await Promise.all(answer.nodes.map(firstTimeOf));

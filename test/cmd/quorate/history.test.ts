@@ -242,7 +242,9 @@ describe("a node that was away", () => {
       "node1: the cluster manager started",
       "the cluster has quorum",
     ]);
-    expect(asked).toMatchObject({ spans: [{ from: began + SECOND, to: began + 21 * SECOND }] });
+    expect(asked).toMatchObject({
+      spans: [{ from: began - 59 * SECOND, to: began + 21 * SECOND }],
+    });
   });
   test("names the time that may be missing if it cannot ask them", async () => {
     const { out, err } = await hostWith(own).run(history);

@@ -110,6 +110,29 @@ test("the first screen of a host that was cut off learns that it has joined, and
   expect(await joined()).toBe("server6");
 });
 
+test("a host that has noticed its cut last has the others' side of it, and no loss of the cluster's quorum", async () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  const { world } = stage;
+  stage.pass(30);
+  const cutAt = world.epochMs(stage.node("server8"));
+  world.network.partition(new Set([8]), new Set([6, 7]));
+  stage.pass(30);
+  world.network.heal();
+  stage.start("server8");
+  stage.pass(30);
+  // As if its token had timed out later.
+  for (const entry of stage.recorded("server8"))
+    if (entry.at > cutAt && entry.at < cutAt + 20_000) entry.at += 500;
+  const since = `--since=@${Math.floor(cutAt / 1000)}`;
+  const { out } = await run(sessionOn(stage, "server8", "server6"), since);
+  expect(out).toContain("server8 was lost; members: server6, server7");
+  expect(out).toContain("caused by server8 gone: Fence (reboot) server8");
+  expect(out).not.toContain("the cluster has no quorum");
+  expect((await run(sessionOn(stage, "server8"), since)).out).toContain(
+    "the cluster has no quorum",
+  );
+});
+
 test("the loss of a manager that is back within one round is not dated back", () => {
   const stage = Stage.open(`property stonith-enabled=false\n${WEB}`);
   const [{ world }, sim] = [stage, stage.node("server7")];

@@ -2,28 +2,17 @@
 
 import type { NodeNaming } from "../../../pacemaker/history/changes.ts";
 import type { HistoryEntry, MembersEntry } from "../../../pacemaker/history/record.ts";
+import { smallerSides } from "../../../pacemaker/history/timeline.ts";
 import { isAway } from "../node-text.ts";
 import type { NodeCondition } from "../now/snapshot-schema.ts";
 import { isByHand, nodeSettings } from "./by-hand.ts";
 import { type Clue, combined, type Stretch, stretchesFrom } from "./stretches.ts";
 
-/** Each side of a split records that it has lost the other, within this time. */
-const SPLIT_MS = 60_000;
-/** Among how many losses before and after it the one of the other side is searched. */
+/** Among how many later changes of the members a return is searched. */
 const NEIGHBOURS = 8;
 
-/** Returns whether two entries are the two sides of a split, and the first one is the smaller. */
-function isSmallerSide(one: MembersEntry, other: MembersEntry): boolean {
-  return (
-    other.members.length > one.members.length &&
-    Math.abs(other.at - one.at) < SPLIT_MS &&
-    other.lost.some((name) => one.members.includes(name)) &&
-    one.lost.some((name) => other.members.includes(name))
-  );
-}
-
 /**
- * Returns the same without the other side's entry, which a host can lack: those that remained join the greater number that they have lost.
+ * Tells the smaller side of a split without the other side's entry, which a host can lack: those that remained join the greater number that they have lost.
  * @param later the changes of the members after it
  */
 function rejoins(one: MembersEntry, later: readonly MembersEntry[]): boolean {
@@ -37,10 +26,10 @@ function rejoins(one: MembersEntry, later: readonly MembersEntry[]): boolean {
 export function withoutMinorities(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   const changes = entries.filter((entry) => entry.kind === "members");
   const losses = changes.filter(({ lost }) => lost.length > 0);
+  const smaller = new Set(smallerSides(losses));
   const minorities = new Set<HistoryEntry>(
-    losses.filter((one, i) => {
-      const near = losses.slice(Math.max(0, i - NEIGHBOURS), i + NEIGHBOURS);
-      if (near.some((other) => isSmallerSide(one, other))) return true;
+    losses.filter((one) => {
+      if (smaller.has(one)) return true;
       if (one.lost.length <= one.members.length) return false;
       const next = changes.indexOf(one) + 1;
       return rejoins(one, changes.slice(next, next + NEIGHBOURS));

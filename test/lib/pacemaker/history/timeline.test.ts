@@ -76,6 +76,20 @@ test("a configuration that a returning node takes over is only told if it is ano
   expect(withoutRepeats(entries).map(({ id }) => id)).toEqual(["1.8/1#0", "1.8/1#1", "b"]);
 });
 
+test("in a split, only the larger side tells whether the cluster has lost quorum", () => {
+  const side = (round: string, at: number, members: string[], lost: string[]): HistoryEntry[] => [
+    { kind: "members", id: `${round}#0`, at, members, lost, joined: [], left: [], controller: "" },
+    { kind: "quorum", id: `${round}#1`, at, isQuorate: false },
+  ];
+  const smaller = side("1", 1000, ["c"], ["a", "b"]);
+  const larger = side("2", 2000, ["a", "b"], ["c"]);
+  const told = (...entries: readonly HistoryEntry[]) =>
+    withoutRepeats(entries).flatMap(({ kind, id }) => (kind === "quorum" ? id : []));
+  expect(told(...smaller)).toEqual(["1#1"]);
+  expect(told(...smaller, larger[0]!)).toEqual([]);
+  expect(told(...smaller, ...larger)).toEqual(["2#1"]);
+});
+
 test("a clock that was set back is found, small differences are normal", () => {
   const at = [100_000, 99_000, 200_000, 100_000].map((time) => quorum("", time));
   expect(clockSteps(at)).toEqual([{ from: 200_000, to: 100_000 }]);

@@ -134,7 +134,8 @@ test.each([
     const host = new SlowHost(
       ...Array.from(
         { length: more },
-        (_, at) => `primitive R${at} ocf:pacemaker:Dummy op monitor interval=10s timeout=20s\nrun R${at} a`,
+        (_, at) =>
+          `primitive R${at} ocf:pacemaker:Dummy op monitor interval=10s timeout=20s\nrun R${at} a`,
       ),
       "set stonith-enabled=true",
       "primitive F stonith:fence_x",

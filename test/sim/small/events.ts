@@ -283,7 +283,7 @@ export const REFRESH = command("refresh", (trial, desk) => {
   const { nodes, resources } = trial.statusOn(desk);
   const leaves = resources.flatMap(leavesOf).filter(({ fenceDevice }) => !fenceDevice);
   for (const node of nodes.filter(({ online }) => online)) {
-    trial.failures.cleanedUp(node.name, desk);
+    trial.failures.cleanedUp(node.name);
     for (const id of new Set(leaves.map(({ name }) => name)))
       trial.stage.workload.cleanUp(desk, node, id);
   }

@@ -3,13 +3,15 @@
  * So it is with `stop`, `monitor` and `promote`. Whatever has failed goes on running, which is the worst that it can do.
  * After `failstart-unit` and `failmonitor-unit`, a unit's process ends instead.
  */
+import { attr } from "../../../lib/base/xml/node.ts";
 import { AFTER_FAILURES } from "../../../lib/features/service/parts.ts";
 import type { JobDoneEvent, RunEffect } from "../../../lib/pacemaker/manager/values/api.ts";
+import { historyIn } from "../../../lib/pacemaker/manager/values/status-section.ts";
 import type { SimNode } from "../../../lib/simulator/sim-node.ts";
 import { isProbing } from "../audits/interference.ts";
 import type { Cluster, Thing } from "./clusters.ts";
 import type { SmallEvent } from "./events.ts";
-import { areLinked, works } from "./hosts.ts";
+import { works } from "./hosts.ts";
 import type { Trial } from "./trial.ts";
 
 interface Fault {
@@ -94,14 +96,20 @@ export class AgentFailures {
     return this.isStuck(sim, thing) && !isCleaned;
   }
 
-  /** A host that is cut off does not hear of it, and stays stuck. */
-  cleanedUp(host: string, desk: SimNode): void {
+  cleanedUp(host: string): void {
     const isUnderWay = ({ sim }: Failure) => this.doomed.values().some((one) => one.sim === sim);
     for (const one of this.stuck)
       if (one.sim.name === host && !isUnderWay(one)) this.cleaned.add(one);
-    const hears = ({ sim }: Failure) =>
-      sim.name === host && areLinked(this.trial.world, desk.id, sim.id);
-    this.stuck = this.stuck.filter((one) => !(this.cleaned.has(one) && hears(one)));
+  }
+
+  /** A host that is cut off or paused may never hear of a clean-up, and stays stuck until it has forgotten its stop. */
+  noteForgotten(): void {
+    const isForgotten = ({ sim, resource }: Failure) => {
+      const lrm = this.trial.world.view(sim)?.executor.lrm;
+      const entries = lrm && (historyIn(lrm, resource)?.children ?? []);
+      return entries?.every((entry) => attr(entry, "operation") !== "stop");
+    };
+    this.stuck = this.stuck.filter((one) => !(this.cleaned.has(one) && isForgotten(one)));
   }
 
   isArmed({ thing, action }: Fault): boolean {

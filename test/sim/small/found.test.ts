@@ -102,6 +102,7 @@ test.each([
   ["hanging-stop", "failmonitor manager7@51 cut7 refresh@12"],
   ["ordered", "longpause7 maintenance7@15 cut7 manage@71"],
   ["readme", "maintenance7 cut7 manage@71"],
+  ["blocked-by-failed-stop", "longpause7 refresh@803 off7"],
   ["replicated", "pause6 disable unmanage@118 manager7@468 maintenance7@3164 stop7"],
   ["migration", "corosync6 stop8 boot8@39"],
   ["promotable", "hangstop standby6@2118 pause7"],

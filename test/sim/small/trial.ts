@@ -304,6 +304,7 @@ export class Trial {
     this.steps = [];
     this.struckAt = world.now;
     this.quietAt = Math.max(this.quietAt, world.now + QUIET_MS);
+    this.failures.noteForgotten();
     for (const judge of this.judges) judge.striking?.(event);
     event.happen(this);
     for (const judge of this.judges) judge.ticked?.();
@@ -317,6 +318,7 @@ export class Trial {
   }
 
   private tick(): void {
+    this.failures.noteForgotten();
     for (const judge of this.judges) judge.ticked?.();
     this.world.after(TICK_MS, () => this.tick());
   }

@@ -6,13 +6,7 @@ import type { CommonEffect, Millis, TimerEvent } from "../base/core.ts";
 import type { CmapValue } from "../wire/cmap.ts";
 import type { FrontDoorEffect, FrontDoorEvent } from "../wire/ipc/front-door.ts";
 import type { CorosyncConfig } from "./conf/config.ts";
-import type {
-  DatagramEvent,
-  PingLostEvent,
-  RingSeq,
-  SendEffect,
-  TotemConfig,
-} from "./totem/api.ts";
+import type { DatagramEvent, PingEvent, RingSeq, SendEffect, TotemConfig } from "./totem/api.ts";
 
 export interface CorosyncOptions {
   readonly config: CorosyncConfig;
@@ -54,7 +48,7 @@ export type CorosyncEvent =
   | { readonly kind: "start" }
   | { readonly kind: "interface"; readonly up: boolean; readonly address: string }
   | DatagramEvent
-  | PingLostEvent
+  | PingEvent
   | FrontDoorEvent
   /** SIGTERM and similar: leave the cluster cleanly. */
   | { readonly kind: "terminate"; readonly reason: string }

@@ -187,6 +187,7 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
         break;
       case "datagram":
       case "ping-lost":
+      case "ping-answered":
         this.ringEvents.push(event);
         break;
       case "client-connected":
@@ -229,17 +230,21 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
     this.out.push(...this.ringWatch.update(this.now, hasRing, this.ring));
   }
 
+  private onRingWatchTimer(): void {
+    this.out.push(...this.ringWatch.onTimeout(this.now, this.ring));
+    if (!this.ringWatch.isWithoutRing) return;
+    this.onVotes({ kind: "no-ring", ringId: this.cpg.activatedRingId });
+    this.ringEvents.push({ kind: "quorum-given-up" });
+  }
+
   private onTimer(name: string): void {
     if (name.startsWith(RING_TIMER)) {
       this.ringEvents.push({ kind: "timer", name: name.slice(RING_TIMER.length) });
     } else if (name.startsWith(VOTES_TIMER)) {
       this.onVotes({ kind: "timer", name: name.slice(VOTES_TIMER.length) });
     } else if (name === LEAVE_TIMER) this.exit.leave();
-    else if (name === RING_WATCH_TIMER) {
-      this.out.push(...this.ringWatch.onTimeout());
-      this.onVotes({ kind: "no-ring", ringId: this.cpg.activatedRingId });
-      this.ringEvents.push({ kind: "quorum-given-up" });
-    } else {
+    else if (name === RING_WATCH_TIMER) this.onRingWatchTimer();
+    else {
       this.onSupervisor({ kind: "timer", name });
       this.onCfg({ kind: "timer", name });
     }

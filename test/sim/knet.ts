@@ -47,7 +47,7 @@ export class OverKnet extends Corosync {
 
   private toKnet(now: Millis, event: KnetEvent): readonly CorosyncEffect[] {
     return this.knet.step(now, event).flatMap((effect) => {
-      if (effect.kind === "datagram" || effect.kind === "ping-lost")
+      if (effect.kind === "datagram" || effect.kind.startsWith("ping-"))
         return this.toRing(now, effect);
       if (effect.kind !== "packet") return effect.kind === "link" ? [] : effect;
       const { nodeId, link, data, probeSize: size = 0 } = effect;

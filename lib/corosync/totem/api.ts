@@ -74,15 +74,15 @@ export interface MulticastEvent {
   readonly body: Uint8Array;
 }
 
-/** The transport has had no answer from a node for this time. */
-export interface PingLostEvent {
-  readonly kind: "ping-lost";
-  readonly nodeId: number;
-  readonly ms: Millis;
-}
+/** What the transport's pings show about a node. */
+export type PingEvent =
+  /** It has not answered for this time. */
+  | { readonly kind: "ping-lost"; readonly nodeId: number; readonly ms: Millis }
+  /** It answers again after a silence that takes a link down. Its datagrams may follow only when its own links are up. */
+  | { readonly kind: "ping-answered"; readonly nodeId: number };
 
 export type TotemEvent =
-  | PingLostEvent
+  | PingEvent
   | { readonly kind: "start" }
   | { readonly kind: "interface"; readonly up: boolean; readonly address: string }
   | DatagramEvent

@@ -339,7 +339,7 @@ function watchHost(
 function openRing(
   { config, localNode }: DaemonOptions,
   logs: LogSinks,
-  events: Pick<TransportListener, "onDatagram" | "onPingLost" | "onKeyPrepared">,
+  events: Pick<TransportListener, "onDatagram" | "onPing" | "onKeyPrepared">,
 ): Promise<Transport> {
   const listener: TransportListener = {
     ...events,
@@ -415,7 +415,7 @@ export async function runDaemon(options: DaemonOptions): Promise<number> {
         if (claimedKind(data) === "orf-token") server.readAhead();
         post({ kind: "datagram", data });
       },
-      onPingLost: post,
+      onPing: post,
       onKeyPrepared: () => post({ kind: "key-prepared" }),
     });
     watch = watchInterface(options, transport, post);

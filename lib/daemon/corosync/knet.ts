@@ -134,7 +134,8 @@ class Knet implements Transport {
       {
         log,
         datagram: ({ data }) => onDatagram(data),
-        "ping-lost": listener.onPingLost,
+        "ping-lost": listener.onPing,
+        "ping-answered": listener.onPing,
         link: (change) => {
           this.table.set(change.nodeId, change.link, change.up);
           this.counters.changed(change.nodeId, change.link, change.up);

@@ -15,7 +15,7 @@ import type { CorosyncConfig } from "../../corosync/conf/config.ts";
 import { addressOfAutomaticId, automaticNodeId } from "../../corosync/conf/node-ids.ts";
 import type { NodeConfig } from "../../corosync/conf/nodes.ts";
 import type { LocalNode } from "../../corosync/local-node.ts";
-import type { PingLostEvent, SendEffect } from "../../corosync/totem/api.ts";
+import type { PingEvent, SendEffect } from "../../corosync/totem/api.ts";
 import { monotonicMs } from "../../runtime/clock.ts";
 import type { CmapValue } from "../../wire/cmap.ts";
 import { decodeKnet } from "../../wire/knet.ts";
@@ -54,7 +54,7 @@ export interface Transport {
 export interface TransportListener {
   /** Takes every datagram for the ring, including our own token. */
   readonly onDatagram: (data: Uint8Array) => void;
-  readonly onPingLost: (event: PingLostEvent) => void;
+  readonly onPing: (event: PingEvent) => void;
   readonly onError: (error: Error) => void;
   /** Another key or cipher has been prepared. */
   readonly onKeyPrepared: () => void;

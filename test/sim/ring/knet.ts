@@ -98,7 +98,12 @@ export class KnetEngine implements Engine {
   }
 
   private onEffect(effect: KnetEffect, emit: Emit): void {
-    if (effect.kind === "datagram" || effect.kind === "ping-lost") this.queue.push(effect);
+    if (
+      effect.kind === "datagram" ||
+      effect.kind === "ping-lost" ||
+      effect.kind === "ping-answered"
+    )
+      this.queue.push(effect);
     else if (effect.kind !== "link") emit(effect);
   }
 }

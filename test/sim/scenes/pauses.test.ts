@@ -3,7 +3,7 @@ import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { TIMERS } from "../timers.ts";
-import { idsOf, open, pause, VIP, watchMargin } from "./networks.ts";
+import { idsOf, logged, open, pause, VIP, watchMargin } from "./networks.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
@@ -132,3 +132,68 @@ test.each([2000, 3000, 4000])(
     expect(margin()).toBeWithin(0, Infinity);
   },
 );
+
+describe.each([
+  ["new timers", { nodes: 3, ...TIMERS.new }],
+  ["old timers", { nodes: 3, ...TIMERS.old }],
+  ["five nodes on udpu", { nodes: 5, transport: "udpu", ...TIMERS.new }],
+  ["two links", { nodes: 3, hasSecondLink: true, ...TIMERS.new }],
+  ["a device", { nodes: 2, hasDevice: true, ...TIMERS.new }],
+])("a pause that is longer than the ring waits, with %s", (_, options) => {
+  const SEEDS = IS_FULL ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] : [1, 2];
+
+  function paused(seed: number) {
+    const holder = 6 + (seed % options.nodes);
+    const stage = open(`${VIP}\nlocation home vip 100: server${holder}`, options, seed);
+    const { tokenMs, consensusMs } = stage.world.timers;
+    return { stage, holder, pauseMs: 2 * (tokenMs + consensusMs) };
+  }
+
+  /** Returns the seconds for which the address runs twice after its first holder has woken. */
+  function doubledS(seed: number, cutAfterMs: number, { inwards, outwards, spared = 0 }): number {
+    const { stage, holder, pauseMs } = paused(seed);
+    const { world } = stage;
+    const others = [...idsOf(stage), DEVICE_HOST].filter((id) => id !== holder);
+    watchMargin(stage);
+    pause(stage, holder, pauseMs);
+    world.after(pauseMs + cutAfterMs, () => {
+      for (const other of others.slice(spared)) {
+        if (inwards) world.network.cutOneWay(other, holder);
+        if (outwards) world.network.cutOneWay(holder, other);
+      }
+    });
+    world.run(world.now + pauseMs);
+    expect(world.agents.nodesOf("vip")).toHaveLength(2);
+    const wokeAt = world.now;
+    while (world.agents.nodesOf("vip").length > 1 && world.now < wokeAt + pauseMs)
+      world.run(world.now + 10);
+    return (world.now - wokeAt) / 1000;
+  }
+
+  test.each(Object.keys(CUTS))("a holder that wakes %s stops within a second", (cut) => {
+    const times = SEEDS.flatMap((seed) => [-1, -5000].map((ms) => doubledS(seed, ms, CUTS[cut])));
+    expect(Math.max(...times)).toBeLessThan(1);
+  });
+
+  if (options.nodes > 2)
+    test("so does one that still reaches one of the others", () => {
+      const times = SEEDS.map((seed) => doubledS(seed, -1, { ...CUTS["cut off"], spared: 1 }));
+      expect(Math.max(...times)).toBeLessThan(1);
+    });
+
+  test.each([
+    ["", 0, 0],
+    [", with 5 % loss", 0.05, 0],
+    [", with a round trip of 100 ms", 0, 50],
+  ])("nothing stops if all hosts pause, and wake within 0.4 s%s", (_, lossRate, delayMs) => {
+    for (const seed of SEEDS) {
+      const { stage, pauseMs } = paused(seed);
+      const [{ world }, ids, since] = [stage, idsOf(stage), stage.world.now];
+      world.network.lossRate = lossRate;
+      if (delayMs > 0) world.network.impair({ from: ids, to: ids, link: 0 }, { delayMs });
+      for (const id of ids) pause(stage, id, pauseMs + 400 * world.prng.fraction());
+      stage.pass((2 * pauseMs) / 1000);
+      expect(logged(stage, since, /Members left|non-primary|unable to form|vip_stop/)).toEqual([]);
+    }
+  });
+});

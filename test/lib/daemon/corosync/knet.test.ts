@@ -45,7 +45,7 @@ async function open(nodeId: number, text = CONF) {
     onError: (error) => {
       errors.push(error);
     },
-    onPingLost: () => {},
+    onPing: () => {},
     onKeyPrepared: () => {},
     log: () => {},
   });

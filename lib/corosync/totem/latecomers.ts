@@ -4,6 +4,7 @@
  * (lib/corosync/ring-watch.ts). So its time counts from the loss of the ring, as its own watch does.
  * Differs: the originals wait anew after each attempt.
  */
+import type { Millis } from "../../base/core.ts";
 import { ringSeqAfter } from "../../wire/ring-seq.ts";
 import { lossyNodes, worstLink } from "./losses.ts";
 import { ascending, without } from "./membership.ts";
@@ -18,15 +19,25 @@ const ATTEMPT_PART = 1 / 3;
 
 /** Returns the nodes that this attempt is waiting for in vain. One that has agreed may be silent for a token timeout, in COMMIT. */
 function missingNodes(ring: RingState): readonly number[] {
-  const { now, timers, lostAt, ignoredNodes } = ring;
+  const { now, timers, lostAt } = ring;
   const silentSince = now - SILENT_PART * timers.tokenMs;
   const hasAsked = now - ring.askedAt >= IGNORED_JOINS * timers.joinMs;
   if (ring.state !== "gather" || !hasAsked || silentSince < lostAt) return [];
   return without(ring.proc, ring.failed).filter(
-    (id) =>
-      id !== ring.nodeId &&
-      !ignoredNodes.hasSentSince(silentSince - (ring.sameView.has(id) ? timers.tokenMs : 0), id),
+    (id) => isSilent(ring, id, silentSince, ring.sameView.has(id)),
   );
+}
+
+/** Returns whether another node has sent nothing since then. One that sends no signs of life may spend a token timeout in COMMIT. */
+function isSilent(ring: RingState, id: number, since: Millis, mayCommit: boolean): boolean {
+  const excusedMs = mayCommit && !ring.neverSilent.has(id) ? ring.timers.tokenMs : 0;
+  return id !== ring.nodeId && !ring.ignoredNodes.hasSentSince(since - excusedMs, id);
+}
+
+/** Returns the members that this node does not hear at present. If quorum needs them, it may be deaf, and cannot judge anybody. */
+function unheardMembers(ring: RingState): readonly number[] {
+  const since = ring.now - IGNORED_JOINS * ring.timers.joinMs - ring.timers.sendJoinMs;
+  return ring.members.filter((id) => ring.neverSilent.has(id) && isSilent(ring, id, since, false));
 }
 
 /** Returns whether the members of the old ring have quorum without these. If not, the bad link may be our own. */
@@ -62,7 +73,7 @@ export function failLatecomers(ring: RingState): boolean {
   const isJudge = hasHadAttempt && (lossy.length === 0 || canSpare(ring, lossy));
   const late = isJudge ? without([...latecomers.keys()], ring.failed) : [];
   const ids = missing.length > 0 ? missing : late;
-  if (!canSpare(ring, ids)) return false;
+  if (ids.length === 0 || !canSpare(ring, [...ids, ...unheardMembers(ring)])) return false;
   ring.failed = ascending([...ring.failed, ...ids]);
   overtakeCommit(ring, ids);
   return true;

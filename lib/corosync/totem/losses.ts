@@ -54,16 +54,21 @@ function holdsUpCommit(ring: RingState, id: number): boolean {
   return without(others, [ring.nodeId]).every(hasReachedIt);
 }
 
+/** Notes the time since the last message of a node that has been sending one in every `join`. */
+export function noteGap(ring: RingState, id: number): void {
+  const gapMs = ring.now - Math.max(ring.askedAt, ring.ignoredNodes.lastHeard(id));
+  if (gapMs > joinLostMs(ring)) noteSilence(ring, id, gapMs - ring.timers.joinMs);
+}
+
 /** Notes what a join shows about its sender's link; to be called before anything else is done with it. */
 export function noteJoin(ring: RingState, { systemFrom: id, ringSeq }: Join): void {
-  const { now, timers, state, ringId } = ring;
+  const { timers, state, ringId } = ring;
   // A node sends joins without a break until it takes a commit token, which raises its ring number.
   const hasKeptGathering =
     (state === "gather" && !isLaterRing(ringSeq, ringId.seq)) ||
     (state === "commit" && isLaterRing(ringId.seq, ringSeq));
   if (!hasKeptGathering) return;
-  const gapMs = now - Math.max(ring.askedAt, ring.ignoredNodes.lastHeard(id));
-  if (gapMs > joinLostMs(ring)) noteSilence(ring, id, gapMs - timers.joinMs);
+  noteGap(ring, id);
   if (holdsUpCommit(ring, id)) addLoss(ring, id, timers.joinMs, 0);
 }
 

@@ -10,6 +10,7 @@ import { noteLastToken } from "./departure.ts";
 import { hasBadLink } from "./losses.ts";
 import { ascending, isSubset, sameMembers, without } from "./membership.ts";
 import { type GatherReason, gatherReasons, type RingState } from "./ring-state.ts";
+import { givingWayMs } from "./signs-of-life.ts";
 import { isHeldTogether } from "./suspects.ts";
 
 const GOLDEN_RATIO = 1.618034;
@@ -169,7 +170,7 @@ export function onJoinInGather(ring: RingState, join: Join): void {
 }
 
 /** Returns whether all nodes that we expect as members have sent the same view. */
-function allAgreed(ring: RingState): boolean {
+export function allAgreed(ring: RingState): boolean {
   return ring.proc.every((id) => ring.agreed.has(id) || ring.failed.includes(id));
 }
 
@@ -211,6 +212,10 @@ function hasSentRecently(ring: RingState, id: number): boolean {
   return ring.ignoredNodes.hasSentSince(ring.now - ring.timers.consensusMs, id);
 }
 
+function missingAgreements(ring: RingState): readonly number[] {
+  return without(without(ring.proc, ring.failed), ring.agreed.keys());
+}
+
 /**
  * Considers nodes failed that have not agreed in time.
  * Differs: at first only those that have sent nothing at all. Ids of nodes that are gone, or never existed, are passed
@@ -219,7 +224,7 @@ function hasSentRecently(ring: RingState, id: number): boolean {
  */
 function failSilentNodes(ring: RingState): void {
   ring.statistics.consensus_timeouts++;
-  const missing = without(without(ring.proc, ring.failed), ring.agreed.keys());
+  const missing = missingAgreements(ring);
   const silent = missing.filter((id) => !hasSentRecently(ring, id));
   ring.failed = ascending([...ring.failed, ...(silent.length > 0 ? silent : missing)]);
 }
@@ -230,6 +235,11 @@ export function onConsensusTimer(ring: RingState): void {
     ring.agreed = ownAgreement(ring);
     ring.askedAt = Number.POSITIVE_INFINITY;
     ring.setTimer("token", ring.timers.tokenMs);
+    return;
+  }
+  const waitMs = givingWayMs(ring, missingAgreements(ring));
+  if (waitMs > 0) {
+    ring.setTimer("consensus", waitMs);
     return;
   }
   failSilentNodes(ring);

@@ -9,11 +9,11 @@ import { ringSeqAfter } from "../../wire/ring-seq.ts";
 import { lossyNodes, worstLink } from "./losses.ts";
 import { ascending, without } from "./membership.ts";
 import type { RingState } from "./ring-state.ts";
+import { givingWayMs, SURE_JOINS, sayingMs } from "./signs-of-life.ts";
 import { isHeldTogether } from "./suspects.ts";
 
-/** A node is missing if it has been silent for this part of the token timeout, and has ignored so many joins. */
+/** A node is missing if it has been silent for this part of the token timeout, and has ignored several joins. */
 const SILENT_PART = 2 / 3;
-const IGNORED_JOINS = 4;
 /** After another node has been left out, an attempt gets this part of the token timeout. */
 const ATTEMPT_PART = 1 / 3;
 
@@ -21,10 +21,10 @@ const ATTEMPT_PART = 1 / 3;
 function missingNodes(ring: RingState): readonly number[] {
   const { now, timers, lostAt } = ring;
   const silentSince = now - SILENT_PART * timers.tokenMs;
-  const hasAsked = now - ring.askedAt >= IGNORED_JOINS * timers.joinMs;
+  const hasAsked = now - ring.askedAt >= SURE_JOINS * timers.joinMs;
   if (ring.state !== "gather" || !hasAsked || silentSince < lostAt) return [];
-  return without(ring.proc, ring.failed).filter(
-    (id) => isSilent(ring, id, silentSince, ring.sameView.has(id)),
+  return without(ring.proc, ring.failed).filter((id) =>
+    isSilent(ring, id, silentSince, ring.sameView.has(id)),
   );
 }
 
@@ -36,7 +36,7 @@ function isSilent(ring: RingState, id: number, since: Millis, mayCommit: boolean
 
 /** Returns the members that this node does not hear at present. If quorum needs them, it may be deaf, and cannot judge anybody. */
 function unheardMembers(ring: RingState): readonly number[] {
-  const since = ring.now - IGNORED_JOINS * ring.timers.joinMs - ring.timers.sendJoinMs;
+  const since = ring.now - sayingMs(ring);
   return ring.members.filter((id) => ring.neverSilent.has(id) && isSilent(ring, id, since, false));
 }
 
@@ -53,9 +53,11 @@ export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
 }
 
 /** Returns whether no ring has formed although all nodes answer, and those that miss another have had the time to say so. */
-function isLastResort({ now, timers, lostAt, latecomers, failed }: RingState): boolean {
-  const sayingMs = IGNORED_JOINS * timers.joinMs + timers.sendJoinMs;
-  return latecomers.size + failed.length === 0 && now >= lostAt + timers.consensusMs + sayingMs;
+function isLastResort(ring: RingState): boolean {
+  const { now, timers, lostAt, latecomers, failed } = ring;
+  return (
+    latecomers.size + failed.length === 0 && now >= lostAt + timers.consensusMs + sayingMs(ring)
+  );
 }
 
 /** Notes the nodes that are missing, and considers those failed whose time is up. Returns true if there are any. */
@@ -65,6 +67,7 @@ export function failLatecomers(ring: RingState): boolean {
   const missing = missingNodes(ring);
   noteLatecomers(ring, missing);
   if (ring.doubtsOwnLink || now < ring.lostAt + timers.consensusMs) return false;
+  if (givingWayMs(ring, missing) > 0) return false;
   const worst = isLastResort(ring) ? worstLink(ring) : undefined;
   if (worst !== undefined) latecomers.set(worst, ring.lostAt);
   const hasHadAttempt = now - ring.failedAt >= ATTEMPT_PART * timers.tokenMs;

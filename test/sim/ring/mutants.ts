@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
     from: "ring.reachedRotations === 2",
     to: "ring.reachedRotations === 1",
     violation: /installs|delivered \[/,
-    seed: 1215,
+    seed: 1879,
   },
   {
     name: "a second commit overwrites what was saved of the old ring",
@@ -77,7 +77,7 @@ export const mutants: readonly Mutant[] = [
     from: "if (incomplete) queueOldMessages",
     to: "if (low < 0) queueOldMessages",
     violation: /delivered \[|comes back/,
-    seed: 10,
+    seed: 32,
   },
   {
     name: "half of the votes are a quorum",

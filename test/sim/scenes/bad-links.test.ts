@@ -75,7 +75,6 @@ describe.each(clusters)("%d nodes on %s with %s timers", (nodes, transport, age)
 
 describe("a link that is down more than it is up", () => {
   const OUTAGES = both({ lossRate: 0.5, burstMs: 3000 });
-  const KNOWN_BUG_SEEDS = [26, 32];
 
   test.each([
     ["its host is the representative, and never creates the commit token", OUTAGES, "udpu", 12],
@@ -85,15 +84,14 @@ describe("a link that is down more than it is up", () => {
   ])("costs the others nothing if %s", (_, flaws, transport, first) => {
     for (const seed of IS_FULL ? Array.from({ length: 40 }, (_, at) => at + 1) : [first]) {
       const { outcome } = withBadHost({ nodes: 3, transport, ...TIMERS.old }, seed, flaws, 0);
-      const isKnown = flaws === OUTAGES && KNOWN_BUG_SEEDS.includes(seed);
-      expect(outcome).toMatchObject({ seed, isDoubled: false, ...(!isKnown && { stopped: [] }) });
+      expect(outcome).toEqual({ seed, stopped: [], isDoubled: false });
     }
   });
 
-  test.failing("A link that loses half of its packets can cost healthy nodes their quorum", () => {
+  test("its host blames nobody while it hears neither of the others", () => {
     const options = { nodes: 3, transport: "udpu", ...TIMERS.old };
     const stopped = (seed) => withBadHost(options, seed, OUTAGES, 0).outcome.stopped;
-    expect(KNOWN_BUG_SEEDS.flatMap(stopped)).toEqual([]);
+    expect([26, 32, 98, 124, 149].flatMap(stopped)).toEqual([]);
   });
 });
 
@@ -120,12 +118,17 @@ describe("a cut between two nodes costs no third one its quorum", () => {
     ["a long pause of that one", "udpu", 4, paused(3000), [1, 2, 3, 4]],
     ["a loss of 1 % on all links", "knet", 4, losing(0.01), [1, 2, 3, 4, 5, 6, 7, 8]],
     ["a loss of 1 % on all links", "knet", 5, losing(0.01), [6]],
+    ["the loss of its only join", "knet", 5, losing(0.01), [11]],
+    ["the loss of its only join", "udpu", 5, losing(0.05), [12, 42, 47]],
+    [
+      "the loss of the join in which one end blames the other",
+      "udpu",
+      4,
+      losing(0.05),
+      [19, 68, 71, 76],
+    ],
   ])("after %s, on %s with %d nodes", (_, transport, nodes, disturb, seeds) => {
     expect(seeds.filter((seed) => harmsThird(transport, nodes, disturb, seed))).toEqual([]);
-  });
-
-  test.failing("A cut between two nodes can cost a third its quorum if a join is lost", () => {
-    expect(harmsThird("knet", 5, losing(0.01), 11)).toBe(false);
   });
 });
 

@@ -29,12 +29,15 @@ export function detectPause(ring: RingState): void {
   ring.ignoreJoinsUntil = now + STALE_JOINS_MS;
   if (!isHeldTogether(ring) || now - ring.visitedAt <= timers.tokenMs + timers.consensusMs) return;
   ring.wokeAt = now;
+  ring.answersFrom = Number.POSITIVE_INFINITY;
   ring.answers = new Map(ring.members.map((id) => [id, Number.NEGATIVE_INFINITY]));
 }
 
 /** Returns whether joins may have been sent before a pause of this process. */
 export function mayPredatePause(ring: RingState): boolean {
   detectPause(ring);
+  // A host that is slow to wake reads its sockets late, and an old join must not put off the stop of its services.
+  ring.answersFrom = Math.min(ring.answersFrom, ring.now + STALE_JOINS_MS);
   return ring.now < ring.ignoreJoinsUntil;
 }
 
@@ -54,7 +57,7 @@ export function noteAnswer(ring: RingState, id: number): void {
 export function noteJoinAsAnswer(ring: RingState, { systemFrom, ringSeq, failed }: Join): void {
   const hasGoneOn = isLaterRing(ringSeq, ring.ringId.seq) || failed.includes(ring.nodeId);
   if (hasGoneOn) ring.answers.delete(systemFrom);
-  else noteAnswer(ring, systemFrom);
+  else if (ring.now >= ring.answersFrom) noteAnswer(ring, systemFrom);
 }
 
 /**

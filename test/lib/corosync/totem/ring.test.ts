@@ -406,4 +406,48 @@ describe("pauses of the process", () => {
     bench.receive(old, 1);
     expect(bench.ring.state).toBe("gather");
   });
+
+  describe("after one that is longer than the others wait", () => {
+    function woken() {
+      const bench = new Bench();
+      const token = pair(bench);
+      bench.now += 2 * (timers.tokenMs + timers.consensusMs);
+      bench.post({ kind: "timer", name: "pause" });
+      const answer = { ...join(9, [7, 9]), ringSeq: bench.ring.ringId.seq };
+      return { bench, token, answer, isAwaited: () => bench.ring.isAwaited(bench.now) };
+    }
+
+    test("a token that has queued up is dropped", () => {
+      const { bench, token } = woken();
+      turn(bench, token);
+      expect(bench.effects).toEqual([]);
+    });
+
+    test("joins that have queued up are no answer, however late they are read", () => {
+      const { bench, answer, isAwaited } = woken();
+      bench.now += 100;
+      bench.receive(answer, 1);
+      bench.receive(answer, 1);
+      expect(isAwaited()).toBe(false);
+      bench.now += timers.joinMs;
+      bench.receive(answer, 1);
+      expect(isAwaited()).toBe(true);
+    });
+
+    test("a pong is an answer for a token timeout", () => {
+      const { bench, isAwaited } = woken();
+      bench.post({ kind: "ping-answered", nodeId: 9 });
+      expect(isAwaited()).toBe(true);
+      bench.pass(timers.tokenMs);
+      expect(isAwaited()).toBe(false);
+    });
+
+    test("a member that has had a ring without this node does not wait for it", () => {
+      const { bench, answer, isAwaited } = woken();
+      bench.now += 100;
+      bench.receive({ ...answer, ringSeq: 99 }, 1);
+      bench.post({ kind: "ping-answered", nodeId: 9 });
+      expect(isAwaited()).toBe(false);
+    });
+  });
 });

@@ -4,13 +4,15 @@
  */
 import type { Millis } from "../../base/core.ts";
 import { isLaterRing } from "../../wire/ring-seq.ts";
-import type { Join } from "../../wire/totem.ts";
+import type { CommitToken, Join } from "../../wire/totem.ts";
 import { pauseLine } from "./log-lines.ts";
 import type { RingState } from "./ring-state.ts";
 import { isHeldTogether } from "./suspects.ts";
 
 /** How long after a pause of this process old joins may still arrive from the sockets. */
 const STALE_JOINS_MS = 20;
+/** A host that is slow to wake takes longer to read its sockets, and an old message must not put off the stop of its services. */
+const STALE_ANSWERS_MS = 300;
 
 /** Handles the timer `pause`, which fires late if the whole process did not run. */
 export function watchPauses(ring: RingState): void {
@@ -29,15 +31,12 @@ export function detectPause(ring: RingState): void {
   ring.ignoreJoinsUntil = now + STALE_JOINS_MS;
   if (!isHeldTogether(ring) || now - ring.visitedAt <= timers.tokenMs + timers.consensusMs) return;
   ring.wokeAt = now;
-  ring.answersFrom = Number.POSITIVE_INFINITY;
   ring.answers = new Map(ring.members.map((id) => [id, Number.NEGATIVE_INFINITY]));
 }
 
 /** Returns whether joins may have been sent before a pause of this process. */
 export function mayPredatePause(ring: RingState): boolean {
   detectPause(ring);
-  // A host that is slow to wake reads its sockets late, and an old join must not put off the stop of its services.
-  ring.answersFrom = Math.min(ring.answersFrom, ring.now + STALE_JOINS_MS);
   return ring.now < ring.ignoreJoinsUntil;
 }
 
@@ -53,11 +52,23 @@ export function noteAnswer(ring: RingState, id: number): void {
   if (ring.answers.has(id)) ring.answers.set(id, ring.now);
 }
 
+/** The same for a join or a sign of life. Unlike a pong, these do not tell when they were sent. */
+export function noteMessageAsAnswer(ring: RingState, id: number): void {
+  detectPause(ring);
+  if (ring.now >= ring.wokeAt + STALE_ANSWERS_MS) noteAnswer(ring, id);
+}
+
 /** Notes whether the sender of a join still waits for this node. */
 export function noteJoinAsAnswer(ring: RingState, { systemFrom, ringSeq, failed }: Join): void {
-  const hasGoneOn = isLaterRing(ringSeq, ring.ringId.seq) || failed.includes(ring.nodeId);
+  const hasGoneOn = isLaterRing(ringSeq, ring.oldRingId.seq) || failed.includes(ring.nodeId);
   if (hasGoneOn) ring.answers.delete(systemFrom);
-  else if (ring.now >= ring.answersFrom) noteAnswer(ring, systemFrom);
+  else noteMessageAsAnswer(ring, systemFrom);
+}
+
+/** Notes the members that come from a later ring. One that has taken a commit token sends no join that would show it. */
+export function noteLaterRings(ring: RingState, { members, entries }: CommitToken): void {
+  for (const [at, { ringId }] of entries.entries())
+    if (isLaterRing(ringId.seq, ring.oldRingId.seq)) ring.answers.delete(members[at]!);
 }
 
 /**

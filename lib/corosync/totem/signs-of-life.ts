@@ -8,6 +8,7 @@ import type { Millis } from "../../base/core.ts";
 import { limits } from "../../base/limits.ts";
 import { type HoldCancel, type RingId, sameRing } from "../../wire/totem.ts";
 import { noteGap } from "./losses.ts";
+import { noteMessageAsAnswer } from "./pauses.ts";
 import type { RingState } from "./ring-state.ts";
 
 const NO_RING: RingId = { rep: 0, seq: 0 };
@@ -24,6 +25,7 @@ export const isSignOfLife = ({ ringId }: HoldCancel): boolean => sameRing(ringId
 
 export function onSignOfLife(ring: RingState, id: number): void {
   if (id === ring.nodeId || !ring.proc.includes(id) || ring.state === "operational") return;
+  noteMessageAsAnswer(ring, id);
   noteGap(ring, id);
   ring.ignoredNodes.noteMessage(ring.now, id);
   // Node ids can be forged.

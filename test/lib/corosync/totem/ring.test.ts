@@ -423,13 +423,14 @@ describe("pauses of the process", () => {
       expect(bench.effects).toEqual([]);
     });
 
-    test("joins that have queued up are no answer, however late they are read", () => {
+    test("joins that have queued up are no answer, even if a slow host reads them late", () => {
       const { bench, answer, isAwaited } = woken();
       bench.now += 100;
       bench.receive(answer, 1);
+      bench.now += 100;
       bench.receive(answer, 1);
       expect(isAwaited()).toBe(false);
-      bench.now += timers.joinMs;
+      bench.now += 100;
       bench.receive(answer, 1);
       expect(isAwaited()).toBe(true);
     });

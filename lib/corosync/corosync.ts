@@ -9,6 +9,7 @@
 import type { Account } from "../base/account.ts";
 import type { Core, Millis } from "../base/core.ts";
 import { internalErrorText } from "../base/internal-error.ts";
+import { UNFENCED_KEY } from "../wire/cmap.ts";
 import type { FrontDoorEvent } from "../wire/ipc/front-door.ts";
 import {
   readServiceHeader,
@@ -231,7 +232,8 @@ export class Corosync implements Core<CorosyncEvent, CorosyncEffect> {
   }
 
   private onRingWatchTimer(): void {
-    this.out.push(...this.ringWatch.onTimeout(this.now, this.ring));
+    const isUrgent = this.cmap.map.get(UNFENCED_KEY) !== undefined;
+    this.out.push(...this.ringWatch.onTimeout(this.now, this.ring, isUrgent));
     if (!this.ringWatch.isWithoutRing) return;
     this.onVotes({ kind: "no-ring", ringId: this.cpg.activatedRingId });
     this.ringEvents.push({ kind: "quorum-given-up" });

@@ -338,6 +338,7 @@ export class SimulatedHost {
     switch (effect.kind) {
       case "multicast":
       case "ask-ring":
+      case "takeover-kind":
       case "leave-group":
         this.wire?.step(this.now, effect);
         break;

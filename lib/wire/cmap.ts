@@ -158,6 +158,9 @@ export interface CmapSyncMessage {
 /** Prefix of the keys with what each node has said about its boot; its id follows. */
 export const BOOT_KEYS = "runtime.boots.";
 
+/** The manager sets this key while other nodes would take over from this one without fencing it. */
+export const UNFENCED_KEY = "quorate.unfenced_takeover";
+
 /** A host's current boot. */
 export interface Boot {
   readonly id: string;

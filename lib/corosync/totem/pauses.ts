@@ -47,9 +47,14 @@ export function isTokenOutdated(ring: RingState): boolean {
 }
 
 /** Notes that a member is there, and has not shown that it has gone on without this node. */
-export function noteAnswer(ring: RingState, id: number): void {
+function noteAnswer(ring: RingState, id: number): void {
   detectPause(ring);
   if (ring.answers.has(id)) ring.answers.set(id, ring.now);
+}
+
+/** The same for a pong. It cannot show that its sender has gone on, so it counts only for a member that may send no joins yet. */
+export function notePongAsAnswer(ring: RingState, id: number): void {
+  if (!ring.neverSilent.has(id)) noteAnswer(ring, id);
 }
 
 /** The same for a join or a sign of life. Unlike a pong, these do not tell when they were sent. */

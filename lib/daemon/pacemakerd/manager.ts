@@ -283,6 +283,7 @@ class Manager {
       "keep-input": (effect) => this.inputs.keep(effect),
       multicast: (effect) => ring.post(effect),
       "ask-ring": (effect) => ring.post(effect),
+      "takeover-kind": (effect) => ring.post(effect),
       "leave-group": (effect) => ring.post(effect),
       "leave-ring": () => ring.leave(),
       run: (effect) => {

@@ -3,7 +3,7 @@ import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { DEVICE_HOST } from "../../../lib/simulator/quorum-device.ts";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
 import { TIMERS } from "../timers.ts";
-import { idsOf, logged, open, pause, VIP, watchMargin } from "./networks.ts";
+import { FENCED, idsOf, logged, open, pause, VIP, watchMargin } from "./networks.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
 
@@ -175,6 +175,13 @@ describe.each([
     expect(Math.max(...times)).toBeLessThan(1);
   });
 
+  test("so does one that is cut off just after a pong", () => {
+    const times = SEEDS.flatMap((seed) =>
+      [0.3, 1].map((ms) => doubledS(seed, ms, CUTS["cut off"])),
+    );
+    expect(Math.max(...times)).toBeLessThan(1);
+  });
+
   if (options.nodes > 2)
     test("so does one that still reaches one of the others", () => {
       const times = SEEDS.map((seed) => doubledS(seed, -1, { ...CUTS["cut off"], spared: 1 }));
@@ -196,4 +203,27 @@ describe.each([
       expect(logged(stage, since, /Members left|non-primary|unable to form|vip_stop/)).toEqual([]);
     }
   });
+});
+
+test.each([
+  ["a fence device", FENCED, {}],
+  [
+    "watchdogs",
+    "property stonith-watchdog-timeout=30s\nprimitive web ocf:pacemaker:Dummy",
+    { watchdogMs: 5000 },
+  ],
+])("with %s, all hosts can pause, and wake a token timeout apart", (_, configuration, options) => {
+  const stage = open(configuration, { nodes: 3, tokenMs: 10_000, ...options }, 1);
+  const { world } = stage;
+  const { tokenMs, consensusMs } = world.timers;
+  const [since, pauseMs] = [world.now, 2 * (tokenMs + consensusMs)];
+  for (const [at, sim] of world.nodes.entries()) {
+    const ms = pauseMs + (at === 0 ? 0 : tokenMs);
+    pause(stage, sim.id, ms);
+    // The watchdog of a guest pauses with it.
+    if (options.watchdogMs) sim.watchdog.feed(ms + options.watchdogMs - 300);
+  }
+  stage.pass((2 * pauseMs) / 1000);
+  expect(logged(stage, since, /Members left|non-primary|unable to form|web_stop/)).toEqual([]);
+  expect(world.nodes.filter((sim) => sim.isUp)).toHaveLength(3);
 });

@@ -147,6 +147,20 @@ describe.each(CHANGES.slice(0, 3))("the maintenance before %s", (_, begin) => {
   });
 });
 
+test("a maintenance that begins long after the loss of quorum is obeyed", () => {
+  const stage = Stage.open(WEB);
+  const { world } = stage;
+  for (const name of ["server6", "server8"]) world.crash(stage.node(name));
+  stage.pass(1);
+  stage.configure("property no-quorum-policy=ignore");
+  stage.pass(60);
+  stage.configure("property maintenance-mode=true");
+  stage.pass(2);
+  stage.configure("property no-quorum-policy=stop");
+  stage.pass(20);
+  expect(stage.hostsOf("web")).toBe("server7");
+});
+
 test.failing("A host with a full disk can return to a maintenance that has ended", () => {
   const [, begin, end] = CHANGES[0];
   const stage = open(begin);

@@ -22,7 +22,7 @@ interface Replaced extends Position {
 }
 
 export class EarlierCibs {
-  /** The CIB before the first change that a quorum may lack, once this side has none. */
+  /** The CIB before the first change that a quorum may lack, for a short time after this side has lost its own. */
   shared: CibDoc | undefined;
   /** The oldest first. */
   private replaced: readonly Replaced[] = [];
@@ -49,7 +49,7 @@ export class EarlierCibs {
   }
 
   private add(doc: CibDoc, position: Position, members: readonly number[]): void {
-    if (this.membership.quorate !== true) this.shared ??= doc;
+    if (this.membership.quorate !== true && this.shared === undefined) this.share(doc);
     const behind = new Set(members.filter((id) => id !== this.context.config.nodeId));
     if (behind.size === 0) return;
     const all = [...this.replaced, { doc, ...position, behind }];
@@ -79,7 +79,14 @@ export class EarlierCibs {
       const informed = membership.members.filter((id) => !behind.has(id));
       return votesOf(informed, votes) < neededVotes;
     };
-    this.shared = this.replaced.find(isUnshared)?.doc;
+    const first = this.replaced.find(isUnshared);
+    if (first !== undefined) this.share(first.doc);
+  }
+
+  /** By its end, a controller has begun the stops. Later ones must not stop what an administrator has started since. */
+  private share(doc: CibDoc): void {
+    this.shared = doc;
+    this.context.after("shared-cib", 2 * this.context.lossMs, () => this.forgetShared());
   }
 
   /** All members have adopted the same CIB, and the other nodes have been judged. */
@@ -91,5 +98,6 @@ export class EarlierCibs {
   /** A quorum has our CIB, or the difference no longer matters. */
   forgetShared(): void {
     this.shared = undefined;
+    this.context.cancel("shared-cib");
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { Core, Millis, SetTimer, TimerEvent } from "../../../base/core.ts";
 import { limits } from "../../../base/limits.ts";
-import { BOOT_KEYS, parseBoot } from "../../../wire/cmap.ts";
+import { BOOT_KEYS, parseBoot, UNFENCED_KEY } from "../../../wire/cmap.ts";
 import { MANAGER_GROUP } from "../../../wire/cpg.ts";
 import { CsError } from "../../../wire/ipc/cs-error.ts";
 import { messageError } from "../../../wire/ipc/header.ts";
@@ -187,6 +187,9 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
       case "ask-ring":
         this.askRing();
         break;
+      case "takeover-kind":
+        this.setTakeoverKind(event.isUnfenced);
+        break;
       case "leave-group":
         this.skippedPolls = Math.ceil((event.pauseMs ?? 0) / FOREIGN_POLL_MS);
         this.stayOut(event.until);
@@ -250,6 +253,14 @@ export class RingClient implements Core<RingClientEvent, RingClientEffect> {
       this.isAsking = false;
       this.emit({ kind: "ring-answer", timers: this.timers });
     });
+  }
+
+  private setTakeoverKind(isUnfenced: boolean): void {
+    const key = UNFENCED_KEY;
+    const request = isUnfenced
+      ? encodeCmapRequest({ op: "set", key, value: { type: "u8", value: 1 } })
+      : encodeCmapRequest({ op: "delete", key });
+    this.ask("cmap", request, () => {});
   }
 
   private followNodes(): void {

@@ -236,8 +236,14 @@ interface LeaveGroupEffect {
   readonly isUrgent?: true;
 }
 
+/** Tell corosync whether others take over without fencing, which makes a loss of quorum urgent. */
+interface TakeoverKindEffect {
+  readonly kind: "takeover-kind";
+  readonly isUnfenced: boolean;
+}
+
 /** What the manager asks of corosync. */
-export type RingEffect = MulticastEffect | AskRingEffect | LeaveGroupEffect;
+export type RingEffect = MulticastEffect | AskRingEffect | LeaveGroupEffect | TakeoverKindEffect;
 
 /** Run one agent action in its own process group; exactly one `job-done` follows. */
 export interface RunEffect {

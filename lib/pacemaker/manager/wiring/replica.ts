@@ -96,6 +96,7 @@ export class Replica {
   private readonly silence: Silence;
   readonly staleness: Staleness;
   private ringIsOpen: boolean | undefined;
+  private isUnfenced: boolean | undefined;
   /** The last direct change from one synchronised membership to the next, and the CIB at that point; for audits. */
   membershipChange:
     | { readonly from: string; readonly to: string; readonly doc: CibDoc }
@@ -310,6 +311,16 @@ export class Replica {
     this.remotes.consider();
     this.round.handover.consider();
     this.guardRing();
+    this.tellTakeoverKind();
+  }
+
+  /** After a long pause, corosync gives up its quorum early only if that ends a second copy (lib/corosync/ring-watch.ts). */
+  private tellTakeoverKind(): void {
+    const isUnfenced = this.context.options.takesOverUnfenced;
+    // The first report shows that the manager is connected.
+    if (isUnfenced === this.isUnfenced || this.context.reported === undefined) return;
+    this.isUnfenced = isUnfenced;
+    this.context.effect({ kind: "takeover-kind", isUnfenced });
   }
 
   /**

@@ -39,6 +39,8 @@ export class Stopping {
   private plansLeft: number | undefined;
   /** A resource was found where it was not expected, and no plan since then was empty. */
   mayRunTwice = false;
+  /** The CIB whose configuration the last plan had instead of ours. Its stops can outlast the time for which all members keep it. */
+  private followed: CibDoc | undefined;
 
   constructor(
     private readonly context: Context,
@@ -59,12 +61,14 @@ export class Stopping {
   /** Returns the CIB from which to plan. Until it has stopped what the others take over, this side goes by their configuration. */
   plannedCib(): CibDoc {
     const { context, earlier, nodes } = this;
-    const { shared } = earlier;
+    const shared = this.followed ?? earlier.shared;
+    this.followed = undefined;
     if (shared === undefined || this.mode === "normal" || context.ringHasQuorum) return context.doc;
     const due = wronglyKept(shared, context.doc, nodes, context.settings);
     if (due.length > 0) {
       const reason = "the other nodes may not know that it is unmanaged, and take it over";
       for (const id of due) context.log("warning", `Stopping ${id}: ${reason}`);
+      this.followed = shared;
       return asShared(shared, context.doc, nodes);
     }
     // What is started by hand from now on is left alone.

@@ -71,6 +71,35 @@ export const isLoss = (entry: HistoryEntry): entry is MembersEntry =>
 /** Returns the part of an id that all entries of one membership have in common. */
 export const roundOf = ({ id }: HistoryEntry): string => id.replace(/#.*/, "");
 
+/** A manager records within this time after its start whether it has quorum. */
+const START_MS = 10_000;
+
+/** Returns the rounds of the smaller sides of splits, also that of a node which starts again while it is cut off. */
+function roundsApart(entries: readonly HistoryEntry[]): ReadonlySet<string> {
+  const smaller = new Set<HistoryEntry>(smallerSides(entries));
+  const cutOff = new Set<string>();
+  const starts: number[] = [];
+  // A node that starts alone records no members.
+  const withMembers = new Set<string>();
+  for (const entry of entries) {
+    if (entry.kind === "node" && entry.event === "started" && cutOff.has(entry.node))
+      starts.push(entry.at);
+    if (entry.kind !== "members") continue;
+    withMembers.add(roundOf(entry));
+    for (const name of entry.members) {
+      if (smaller.has(entry)) cutOff.add(name);
+      else if (entry.joined.length > 0) cutOff.delete(name);
+    }
+  }
+  const alone = entries.filter(
+    (entry) =>
+      entry.kind === "quorum" &&
+      !withMembers.has(roundOf(entry)) &&
+      starts.some((at) => entry.at >= at && entry.at < at + START_MS),
+  );
+  return new Set([...smaller, ...alone].map(roundOf));
+}
+
 /**
  * Removes entries that tell nothing new: a node that starts or returns records the configuration that it gets from the others and whether
  * there is quorum, even if others have recorded the same before. In a split, the larger side tells whether the cluster has lost quorum.
@@ -78,7 +107,7 @@ export const roundOf = ({ id }: HistoryEntry): string => id.replace(/#.*/, "");
 export function withoutRepeats(entries: readonly HistoryEntry[]): readonly HistoryEntry[] {
   let version: string | undefined;
   let isQuorate: boolean | undefined;
-  const apart = new Set(smallerSides(entries).map(roundOf));
+  const apart = roundsApart(entries);
   return entries.filter((entry) => {
     if (entry.kind === "quorum") {
       if (!entry.isQuorate && apart.has(roundOf(entry))) return false;

@@ -278,3 +278,19 @@ describe("a host that has had versions of its own", () => {
     expect((await history.version("0.2")).entry.node).not.toBe("server8");
   });
 });
+
+test("a host that starts again while it is still cut off tells no loss of the cluster's quorum", async () => {
+  const stage = Stage.open(`${DEVICE}\n${WEB}`);
+  const { world } = stage;
+  stage.pass(30);
+  const since = `--since=@${Math.floor(world.epochMs(stage.node("server8")) / 1000)}`;
+  world.network.partition(new Set([8]), new Set([6, 7]));
+  stage.pass(30);
+  stage.start("server8");
+  stage.pass(30);
+  world.network.heal();
+  stage.pass(30);
+  const { out } = await run(sessionOn(stage, "server8", "server6"), since);
+  expect(out).toContain("server8: the cluster manager started");
+  expect(out).not.toContain("the cluster has no quorum");
+});

@@ -88,6 +88,13 @@ test("in a split, only the larger side tells whether the cluster has lost quorum
   expect(told(...smaller)).toEqual(["1#1"]);
   expect(told(...smaller, larger[0]!)).toEqual([]);
   expect(told(...smaller, ...larger)).toEqual(["2#1"]);
+
+  const started: HistoryEntry = { kind: "node", id: "c#1", at: 3000, node: "c", event: "started" };
+  const [, alone] = side("3", 3100, ["c"], []);
+  const later = side("4", 4000, ["a"], ["b"]);
+  const joined = { ...larger[0]!, id: "5#0", members: ["a", "b", "c"], lost: [], joined: ["c"] };
+  expect(told(...smaller, larger[0]!, started, alone!, ...later)).toEqual(["4#1"]);
+  expect(told(...smaller, larger[0]!, joined, started, alone!)).toEqual(["3#1"]);
 });
 
 test("a clock that was set back is found, small differences are normal", () => {

@@ -119,11 +119,6 @@ export const CORRECTIONS: readonly Correction[] = [
       "They read the field `command` of an inner type, which now has the command's words. The JSON of `explain` still has it.",
   },
   {
-    file: "lib/features/web/backend/live-state.test.ts",
-    tests: ["nothing is predicted until corosync has told the votes"],
-    reason: "Its stand-in for a sleep wakes only one sleeper, and the check has deadlines too.",
-  },
-  {
     file: "lib/features/web/system/accounts.test.ts",
     tests: [
       'root with the password "right" gets 200',

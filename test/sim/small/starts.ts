@@ -66,7 +66,7 @@ export const STARTS: readonly Start[] = [
     name: "returning-after-maintenance",
     cluster: README,
     prepared: "maintenance7 cut7 manage",
-    events: /^((off|cut|manager)7$|repair)/,
+    events: /^((off|cut|manager)7$|manager[68]|repair)/,
   },
   {
     name: "blocked-by-failed-stop",

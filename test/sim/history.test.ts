@@ -82,15 +82,11 @@ function mistakes(seed: number, fencing: boolean): readonly string[] {
   );
 }
 
-// In seed 8, the whole cluster loses its power, and one host returns alone.
-test.failing("The history shows services as running after a power cut of all hosts", () => {
-  expect(mistakes(8, true)).toEqual([]);
-});
-
 test.each([
   [3, false],
   [11, false],
   [4, true],
+  [8, true],
   [9, true],
 ])("what the history shows is what really ran (seed %d, fencing %p)", (seed, fencing) => {
   expect(mistakes(seed, fencing)).toEqual([]);

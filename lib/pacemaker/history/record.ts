@@ -104,6 +104,8 @@ const members = entry("members", {
   left: texts,
   lost: texts,
   controller: text,
+  /** How much earlier nodes may have been lost, if the round has taken long. Each member measures that itself. */
+  lateMs: v.exactOptional(number),
 });
 
 const quorum = entry("quorum", { isQuorate: flag });

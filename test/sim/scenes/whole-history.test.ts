@@ -294,3 +294,35 @@ test("a host that starts again while it is still cut off tells no loss of the cl
   expect(out).toContain("server8: the cluster manager started");
   expect(out).not.toContain("the cluster has no quorum");
 });
+
+/** Returns until when the history of server6 shows web as running on server7, in seconds after a time. */
+async function shownAsRunningS(stage: Stage, sinceMs: number): Promise<number> {
+  const session = sessionOn(stage, "server6");
+  const now = session.now();
+  const { entries } = await (await History.open(session, undefined)).find({}, 1000);
+  const view = clusterView(readStatus(stage.view("server6").doc, Math.floor(now / 1000)));
+  const { services } = chronologyOf(entries, presentCluster(view, now), (id) => id);
+  const stretches = services.get("web").get("server7");
+  return (stretches.find(({ state }) => state === "started").to - sinceMs) / 1000;
+}
+
+test("a loss has its own time, although a manager that hangs holds up the round", async () => {
+  const stage = Stage.open(`property stonith-enabled=false\n${WEB}`);
+  const { world } = stage;
+  const cutAt = world.epochMs(stage.node("server6"));
+  world.stall(stage.node("server8"), 30_000);
+  world.crash(stage.node("server7"));
+  stage.pass(60);
+  expect(await shownAsRunningS(stage, cutAt)).toBeWithin(0, 10);
+});
+
+test.failing("The history shows services as running after a power cut of all hosts", async () => {
+  const stage = Stage.open(`property stonith-enabled=false\n${WEB}`);
+  const { world } = stage;
+  const cutAt = world.epochMs(stage.node("server6"));
+  for (const sim of world.nodes) world.crash(sim);
+  stage.pass(60);
+  for (const sim of world.nodes) world.start(sim);
+  stage.pass(60);
+  expect(await shownAsRunningS(stage, cutAt)).toBeLessThan(30);
+});

@@ -43,12 +43,14 @@ type NodeClue = Clue<NodeCondition>;
 function presenceClues(entry: HistoryEntry): readonly (readonly [string, NodeClue])[] {
   const { at } = entry;
   switch (entry.kind) {
-    case "members":
+    case "members": {
+      const lostAt = at - (entry.lateMs ?? 0);
       return [
         ...entry.joined.map((n) => [n, { at, after: "online", before: "stopped" }] as const),
         ...entry.left.map((n) => [n, { at, after: "stopped", before: "online" }] as const),
-        ...entry.lost.map((n) => [n, { at, after: "silent", before: "online" }] as const),
+        ...entry.lost.map((n) => [n, { at: lostAt, after: "silent", before: "online" }] as const),
       ];
+    }
     case "fencing":
       return entry.isDone && entry.action !== "on"
         ? [[entry.target, { at, after: "off", before: "silent" }]]

@@ -69,9 +69,10 @@ function cluesOf(entry: OperationEntry, plain: ServiceState): readonly ServiceCl
 function nodeClues(entry: HistoryEntry): readonly (readonly [string, ServiceClue])[] {
   const { at } = entry;
   if (entry.kind === "members") {
+    const lostAt = at - (entry.lateMs ?? 0);
     // What runs on a node that comes back is known when its manager has looked.
     return [
-      ...entry.lost.map((node) => [node, { at, after: "lost" }] as const),
+      ...entry.lost.map((node) => [node, { at: lostAt, after: "lost" }] as const),
       ...[...entry.left, ...entry.joined].map((node) => [node, { at }] as const),
     ];
   }

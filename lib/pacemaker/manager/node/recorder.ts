@@ -37,6 +37,7 @@ type Facts<Entry> = Entry extends HistoryEntry ? Omit<Entry, "id" | "at"> : neve
 
 /** A node that was reset asks the others for what follows its own last entry, whose time can be this much later than theirs. */
 const CLOCKS_APART_MS = 200;
+const USUAL_ROUND_MS = 2000;
 
 export class Recorder {
   private lastRound = "";
@@ -48,6 +49,8 @@ export class Recorder {
   private lastAt = 0;
   /** The boot and the process of each manager of the last membership, by the name of its node. */
   private managers: ReadonlyMap<string, string> | undefined;
+  /** Since when there has been no common CIB. A manager that hangs can put off the end of a round, but not the loss of a node. */
+  private roundsSince: Millis | undefined;
   private leaving = new Set<string>();
   /** Members that cannot write to their disks. */
   private readonly fullDisks = new Set<string>();
@@ -192,6 +195,9 @@ export class Recorder {
       `${membership.bootIdOf(name)}/${membership.managerOn(name)?.processId}`;
     this.managers = new Map(now.map((name) => [name, managerOn(name)]));
     this.leaving = new Set();
+    const lateMs = Math.round(this.context.now - (this.roundsSince ?? this.context.now));
+    const late = lateMs > USUAL_ROUND_MS && { lateMs };
+    this.roundsSince = undefined;
     // A manager that has just started does not know who was here before.
     if (before === undefined) return;
     const change = (
@@ -221,7 +227,7 @@ export class Recorder {
     }
     const gone = [...before.keys()].filter((name) => !now.includes(name));
     if (gone.length > 0 || joined.length > 0)
-      this.add(`${this.round}#0`, change(now, gone, joined));
+      this.add(`${this.round}#0`, { ...change(now, gone, joined), ...late });
   }
 
   /** Returns from when on nodes may have been off that the ring has not missed. Entries stay in the order of their times. */
@@ -234,6 +240,10 @@ export class Recorder {
       epoch,
       Math.max(Math.round(epoch - unnoticedMs), this.lastAt + CLOCKS_APART_MS),
     );
+  }
+
+  roundBegins(): void {
+    this.roundsSince ??= this.context.now;
   }
 
   quorum(isQuorate: boolean): void {

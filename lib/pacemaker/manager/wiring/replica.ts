@@ -393,6 +393,7 @@ export class Replica {
     const to = this.membership.label;
     this.membershipChange = isSynchronised ? { from: label, to, doc: this.state.doc } : undefined;
     this.controller.suspend();
+    this.recorder.roundBegins();
     this.quorum.roundBegins();
     this.silence.roundBegins(this.standings.mayBringCopies);
     for (const body of this.context.port.configuration()) this.context.multicastPart(body);

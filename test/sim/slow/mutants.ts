@@ -51,8 +51,8 @@ export const overlapMutants: readonly Mutant[] = [
   {
     name: "shutdowns",
     ...inPart(
-      "  if (holdsAll || (action.operation",
-      "  return false;\n  if (holdsAll || (action.operation",
+      "  if (holdsAll || (endsController",
+      "  return false;\n  if (holdsAll || (endsController",
     ),
     also: withoutInputs("do_shutdown"),
     violation: /: shutdown: /,

@@ -108,3 +108,22 @@ test.each([false, true])(
     expect(stage.hostsOf("web")).toBe("server7");
   },
 );
+
+test.each([60, 5000])(
+  "a stateless service that was just cleaned up stops before its host fences itself, with probes of %d ms",
+  (probeMs) => {
+    const stage = Stage.open(`${DEVICE} params mode=hangs
+    primitive db ocf:pacemaker:Dummy
+    primitive ip ocf:pacemaker:Dummy meta stateless=true
+    location home ip 100: server7
+    property no-quorum-policy=fence`);
+    const { world } = stage;
+    world.agents.durationOf = ({ action }) => (action === "monitor" ? probeMs : undefined);
+    stage.event(() => world.network.partition(new Set([7]), new Set([6, 8])));
+    stage.pass(0.5);
+    stage.workload.cleanUp(stage.node("server7"), stage.node("server7"), "ip");
+    stage.untilLogged("Result of stop operation for ip on server7: ok", 20);
+    stage.untilLogged("server7: Requesting fencing (reboot) of node server7", 20);
+    stage.until("a takeover", () => /^server[68]$/.test(stage.hostsOf("ip")), 20);
+  },
+);

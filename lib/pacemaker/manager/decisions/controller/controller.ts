@@ -373,21 +373,23 @@ export class Controller {
     const { beingFenced } = this.fencing;
     const awaitsTakeover = holds.some(({ blocks }) => blocks === "takeover");
     const doc = this.stopping.plannedCib();
+    const doubts = this.doubts
+      .all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop)
+      .filter((doubt) => !this.stopping.canAwait(doubt));
     return schedulerInput(doc, {
       settings: doc === context.doc ? context.settings : context.settings.of(doc),
       controllerId: context.cibName(controller, membership.nameOf(controller)).id,
       quorate,
       hasWatchdog: this.hasWatchdog,
       mode: this.stopping.mode,
-      mayFenceItself: membership.hadQuorum && !quorate && this.fencing.mayFenceItself(context.doc),
+      mayFenceItself:
+        membership.hadQuorum && !quorate && this.fencing.mayFenceItself(context.doc, doubts),
       isFrozen: context.options.fencingEnabled ? this.mustSpareOthers : awaitsTakeover,
       awaitsTakeover,
       standings: standings.all,
       deferred: standings.deferred,
       beingFenced: standings.in("member").filter(({ uname }) => beingFenced.includes(uname)),
-      doubts: this.doubts
-        .all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop)
-        .filter((doubt) => !this.stopping.canAwait(doubt)),
+      doubts,
       record: this.doubts,
     });
   }

@@ -3,6 +3,7 @@ import { intervalText, parseIntervalMs } from "../../../../base/time/interval.ts
 import { idOf } from "../../../../base/xml/node.ts";
 import type { CibDoc } from "../../../cib/document.ts";
 import type { GraphAction, TransitionGraph } from "../../../scheduler/graph/model.ts";
+import { MUST_PROBE } from "../../../status/activity.ts";
 import { OpStatus } from "../../../status/history.ts";
 import type { Hold } from "../../../status/holds.ts";
 import type { FireResult } from "../../../transition/engine.ts";
@@ -12,6 +13,7 @@ import { shortened } from "../../members/operations/agent-log.ts";
 import type { Fencer } from "../../node/fencer/fencer.ts";
 import { type FencingOperation, OperationState } from "../../node/fencer/operations.ts";
 import { isBusyRemote, remoteStates } from "../../replication/remote/state.ts";
+import { type Doubt, treatmentOf } from "../doubts/doubt.ts";
 
 /** After `fencing-max-attempts`, there is a pause before each further one, which doubles up to a maximum. */
 const PAUSE_MS = 5000;
@@ -121,10 +123,16 @@ export class Fencing {
 
   /**
    * Returns whether members without quorum fence themselves now. They stop resources instead if that
-   * has failed, while a ring may yet form, and until their remote nodes are idle or fenced.
+   * has failed, while a ring may yet form, until their remote nodes are idle or fenced, and while a stateless
+   * service awaits its probe: nothing is probed on an unclean node, so that service would not stop.
    */
-  mayFenceItself(doc: CibDoc): boolean {
+  mayFenceItself(doc: CibDoc, doubts: readonly Doubt[]): boolean {
     const { context, membership, fencer } = this;
+    const needsProbe = (doubt: Doubt): boolean =>
+      treatmentOf(doubt).probedBy === MUST_PROBE &&
+      membership.isMember(doubt.node.uname) &&
+      context.settings.isStateless(doubt.resource);
+    if (doubts.some(needsProbe)) return false;
     const isAwaited = (name: string): boolean =>
       fencer.operations.underWay(name) !== undefined ||
       (isBusyRemote(doc, name) && !context.settings.isInMaintenance(name));

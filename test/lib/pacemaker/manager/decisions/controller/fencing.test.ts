@@ -97,7 +97,7 @@ test.each([
 ])("a side without quorum may fence itself if %s: %p", (_, expected, prepare) => {
   const made = open("", { quorate: false });
   prepare(made);
-  expect(made.fencing.mayFenceItself(made.member.context.doc)).toBe(expected);
+  expect(made.fencing.mayFenceItself(made.member.context.doc, [])).toBe(expected);
 });
 
 test.each([

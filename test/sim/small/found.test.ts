@@ -106,5 +106,6 @@ test.each([
   ["replicated", "pause6 disable unmanage@118 manager7@468 maintenance7@3164 stop7"],
   ["migration", "corosync6 stop8 boot8@39"],
   ["promotable", "hangstop standby6@2118 pause7"],
+  ["promotable", "hangstop restart hangstop@1662 maintenance@5663 maintenance7@4627"],
   ["unmanaged-holder-cut-off", "off6 stop8 repair@2014 boot8@1092 stop8 boot6@40"],
 ])("no judge objects to %s, %s", judged);

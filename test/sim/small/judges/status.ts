@@ -65,7 +65,14 @@ export class TrueStatus implements Judge {
       const { membership, controller } = world.view(sim);
       if (!controller.isIdle) continue;
       const { members } = membership;
-      const part = world.nodes.filter(({ id }) => members.includes(id));
+      // A failed stop makes its host unclean, and maintenance puts off the fencing.
+      const awaitsFencing = (host: SimNode) =>
+        cluster.isFenced &&
+        cluster.things.some(
+          (thing) =>
+            this.trial.failures.isStuck(host, thing) && this.trial.isLeftAlone(thing, host, sim),
+        );
+      const part = world.nodes.filter((host) => members.includes(host.id) && !awaitsFencing(host));
       auditStatus(world, part, ids, cluster.isFenced === true);
     }
   }

@@ -6,7 +6,7 @@ import { withoutInstance } from "../../../status/tree.ts";
 import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
 import { isProbe } from "../../members/operations/history.ts";
-import { hostOf } from "../../replication/remote/state.ts";
+import { isInReach } from "../../replication/remote/state.ts";
 import { pendingEntries } from "../../values/status-section.ts";
 import type { Doubts } from "../doubts/doubts.ts";
 import { isOneCopy } from "../doubts/migrations.ts";
@@ -89,7 +89,7 @@ export class SecondCopies {
     // An administrator may also have lowered the limit, which is an ordinary change.
     if (finding.kind !== "too-active") return finding.kind === "too-many" && this.isSuspected;
     const { resource, nodes } = finding;
-    const inReach = nodes.filter((name) => this.membership.isMember(hostOf(doc, name) ?? name));
+    const inReach = nodes.filter((name) => isInReach(doc, this.membership, name));
     // The scheduler takes the ends of a migration that it has lost track of for two copies.
     return inReach.length > (isOneCopy(doc, resource, inReach) ? 2 : 1);
   }

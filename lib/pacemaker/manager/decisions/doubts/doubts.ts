@@ -18,7 +18,7 @@ import type { NodeStanding, Standings } from "../../members/standings/standings.
 import { Claims } from "../../replication/claims/claims.ts";
 import { isDeleted } from "../../replication/claims/configured.ts";
 import { isLeftAlone, keptOn } from "../../replication/claims/kept.ts";
-import { CONTAINER, hostOf, isRemote } from "../../replication/remote/state.ts";
+import { CONTAINER, hostOf, isInReach, isRemote } from "../../replication/remote/state.ts";
 import type { Result } from "../../values/messages.ts";
 import {
   type NodeName,
@@ -126,7 +126,7 @@ export class Doubts {
   cleanUp(resource: string, node: NodeName): void {
     const { doc, settings } = this.context;
     const histories = new Map(historiesOf(nodeState(doc, node.id)).map((one) => [idOf(one), one]));
-    const isInReach = this.membership.isMember(hostOf(doc, node.uname) ?? node.uname);
+    const mayAnswer = isInReach(doc, this.membership, node.uname);
     // Nothing else would demand their probes once they are deleted.
     for (const [id, history] of histories)
       if ([id, ""].includes(resource) && history.children.length === 0)
@@ -141,7 +141,7 @@ export class Doubts {
       // Somebody may have started a blocked resource on another node.
       if (history !== undefined && this.unmanaged.mayBeBlocked(history)) this.unmanaged.outdate(id);
       const ends = isGivenUp || (history !== undefined && hasOnlyFailed(history));
-      if (isInReach) this.claims.endWithHistory(node, id, ends);
+      if (mayAnswer) this.claims.endWithHistory(node, id, ends);
       else if (isGivenUp) this.claims.end(node, id);
     }
   }
@@ -193,7 +193,7 @@ export class Doubts {
     const { doc, settings } = this.context;
     return (settings.isTakenOverUnfenced(resource) ? nodeStates(doc) : [])
       .map((state) => nameIn(state).uname)
-      .filter((uname) => this.membership.isMember(hostOf(doc, uname) ?? uname))
+      .filter((uname) => isInReach(doc, this.membership, uname))
       .filter((uname) => this.isClaimed(resource, uname));
   }
 

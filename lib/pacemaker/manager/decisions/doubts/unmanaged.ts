@@ -22,7 +22,7 @@ import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
 import { type AgentOperation, isRecorded, ranWith } from "../../members/operations/history.ts";
 import type { Claims } from "../../replication/claims/claims.ts";
-import { hostOf } from "../../replication/remote/state.ts";
+import { hostOf, isInReach } from "../../replication/remote/state.ts";
 import { isBefore08 } from "../../values/gates.ts";
 import type { Configured } from "../../values/settings.ts";
 import {
@@ -144,7 +144,7 @@ export class Unmanaged {
   }
 
   private isInReach({ uname }: NodeName): boolean {
-    return this.membership.isMember(hostOf(this.context.doc, uname) ?? uname);
+    return isInReach(this.context.doc, this.membership, uname);
   }
 
   /** A node that leaves in maintenance cannot be asked later, and its history decides whether it has to be fenced. */

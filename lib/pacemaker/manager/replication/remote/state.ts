@@ -22,6 +22,7 @@ import {
   WAS_ACTIVE,
 } from "../../../status/unreached.ts";
 import { isKnownDown, withUnknownOf } from "../../members/activity.ts";
+import type { Membership } from "../../members/membership.ts";
 import type { RemoteMaintenance, RemoteState } from "../../values/messages.ts";
 import { locksIn } from "../../values/shutdown-locks.ts";
 import {
@@ -200,4 +201,9 @@ export function withoutLostHosts(doc: CibDoc, isHost: (uname: string) => boolean
     );
   }
   return result;
+}
+
+/** Returns whether a member acts on a node: it is that member, or a remote node that is connected to one. */
+export function isInReach(doc: CibDoc, membership: Membership, uname: string): boolean {
+  return membership.isMember(hostOf(doc, uname) ?? uname);
 }

@@ -33,6 +33,6 @@ test.each([
   expect(sleptMs).toBeLessThan(200);
 });
 
-test("a host that is no node of the configuration adds nothing", async () => {
+test("a host that is not in the configuration adds no lines", async () => {
   expect((await search(["b"], ["b", "new"])).others).toEqual({ b: FOUND });
 });

@@ -67,6 +67,20 @@ export function isKnetData(packet: Uint8Array): boolean {
   return packet[0] === VERSION && packet[1] === typeCodes.data;
 }
 
+const NANOSECONDS = 1e9;
+
+/** Returns a ping's timestamp as its sender would write it so much later; undefined unless it is a timespec of 64 bits in little endian. */
+export function laterStamp(stamp: Uint8Array, ms: number): Uint8Array | undefined {
+  const reader = new Reader(stamp);
+  const [seconds, nanoseconds] = [Number(reader.i64big()), Number(reader.i64big())];
+  const isTimespec =
+    seconds > 0 && seconds < 2 ** 32 && nanoseconds >= 0 && nanoseconds < NANOSECONDS;
+  if (!isTimespec) return undefined;
+  const sum = nanoseconds + Math.floor(ms * 1e6);
+  const writer = new Writer(KNET_STAMP_BYTES).i64(seconds + Math.floor(sum / NANOSECONDS));
+  return writer.i64(sum % NANOSECONDS).finish();
+}
+
 /** Returns undefined if this is not a complete packet of version 1. */
 export function decodeKnet(packet: Uint8Array): KnetPacket | undefined {
   const reader = new Reader(packet, "big");

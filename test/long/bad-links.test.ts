@@ -22,13 +22,6 @@ const RINGS = [
   [["ours", "original", "original"], 3],
 ] as const;
 const TIMERS = { new: newClusterTimerLines().join("\n"), old: "" };
-/** The original takes its last link down for a lost ping or two, which is a known bug of mixed rings. This is its workaround. */
-const PATIENT_PINGS = `
-    interface {
-        linknumber: 0
-        knet_ping_interval: 375
-        knet_ping_timeout: 4500
-    }`;
 const WATCH_MS = 30_000;
 
 /** Lets every host send 100 messages of up to 64 KiB. They need not arrive. */
@@ -56,8 +49,7 @@ async function stopped(
   try {
     // A ring that spins at real-time priority would leave no processor for the others.
     const system = "system {\n  sched_rr: no\n}\n";
-    const pings = flaw === "loses a fifth" && transport === "secure" ? PATIENT_PINGS : "";
-    hosts.prepare(hosts.configuration.replace(/ *token: \d+/, TIMERS[age] + pings) + system);
+    hosts.prepare(hosts.configuration.replace(/ *token: \d+/, TIMERS[age]) + system);
     for (const [at, kind] of kinds.entries()) hosts.start(at + 1, kind);
     for (const host of [1, 2, 3]) await hosts.untilVotes(host, 3);
     const healthy = [1, 2, 3].filter((host) => host !== bad);

@@ -89,5 +89,6 @@ export function failLatecomers(ring: RingState): boolean {
 function overtakeCommit(ring: RingState, ids: readonly number[]): void {
   const hasAnswered = (id: number): boolean => ring.ignoredNodes.hasSentSince(ring.lostAt, id);
   if (ring.state !== "gather" || !ids.some(hasAnswered)) return;
-  ring.ringId = { rep: ring.nodeId, seq: ringSeqAfter(ring.agreed.values()) };
+  const seq = ringSeqAfter([ring.ringId.seq, ...ring.sameView.values()]);
+  ring.ringId = { rep: ring.nodeId, seq };
 }

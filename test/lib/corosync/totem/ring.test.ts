@@ -53,6 +53,27 @@ describe("membership", () => {
     expect(bench.sent("orf-token")).toEqual([]);
   });
 
+  test.each([
+    ["an original, only after it has repeated its own", false, 0],
+    ["a node that sends signs of life, at once", true, 1],
+  ])("the completed commit token is repeated to %s", (_, isQuorate, early) => {
+    const bench = new Bench();
+    bench.receive(join(3, [3, 7]), 1);
+    const entry = { ringId: { rep: 3, seq: 5 }, aru: 0, highDelivered: 0, receivedFlag: 1 };
+    const token = { nodeId: 3, target: 7, tokenSeq: 1, ringId: { rep: 3, seq: 9 }, retransFlag: 0 };
+    const filling = { memberIndex: 1, members: [3, 7], entries: [entry, entry] };
+    bench.receive({ kind: "commit-token", ...token, ...filling }, 1);
+    const sign = { kind: "hold-cancel", nodeId: 3, target: 0, ringId: { rep: 0, seq: 0 } };
+    if (isQuorate) bench.receive(sign, 1);
+    const repeatedAfter = (ms) => {
+      bench.now += ms;
+      bench.post({ kind: "timer", name: "retransmit" });
+      return bench.sent("commit-token").length;
+    };
+    expect(repeatedAfter(timers.tokenRetransmitMs)).toBe(early);
+    expect(repeatedAfter(timers.joinMs)).toBe(1);
+  });
+
   test("a stale join of a member, or one that lists us as failed, does not disturb a ring", () => {
     const bench = new Bench();
     pair(bench);
@@ -117,6 +138,33 @@ describe("ring numbers", () => {
       expect(bench.ring.ringId.seq).toBeLessThan(20);
       for (const seq of written) expect(seq).toBeLessThan(20);
     }
+  });
+
+  test("the join that leaves out the worst link is heard by an original in COMMIT, also after the consensus timer", () => {
+    const bench = new Bench();
+    const members = [3, 5, 7];
+    const ringId = { rep: 3, seq: 9 };
+    const entries = members.map((rep) => {
+      return { ringId: { rep, seq: 5 }, aru: 0, highDelivered: 0, receivedFlag: 1 };
+    });
+    const from5 = { nodeId: 5, target: 7, ringId, retransFlag: 0 };
+    bench.receive(join(3, members), 1);
+    for (const memberIndex of [2, 3])
+      bench.receive({ kind: "commit-token", ...from5, tokenSeq: 2, memberIndex, members, entries });
+    const idle = { seq: 0, aru: 0, aruAddr: 0, backlog: 0, fcc: 0, entries: [] };
+    for (const tokenSeq of [1, 4, 7, 10])
+      bench.receive({ kind: "orf-token", ...from5, ...idle, tokenSeq });
+    expect(bench.ring.members).toEqual(members);
+    bench.post({ kind: "timer", name: "token" });
+    bench.pass(timers.consensusMs - 100);
+    // The originals have raised their number in an attempt that we have missed, and now create ring 17.
+    for (const id of [3, 5]) bench.receive({ ...join(id, members), ringSeq: 13 });
+    bench.post({ kind: "ping-lost", nodeId: 5, ms: 10 * timers.consensusMs });
+    bench.pass(100);
+    bench.post({ kind: "timer", name: "consensus" });
+    bench.pass(5 * timers.joinMs);
+    bench.post({ kind: "timer", name: "join" });
+    expect(bench.sent("join")).toMatchObject([{ failed: [5], ringSeq: 17 }]);
   });
 
   test("from whichever ring a member comes, there is a later one that it can join", () => {

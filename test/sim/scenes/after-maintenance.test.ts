@@ -1,7 +1,7 @@
 /** What was done by hand while a resource was unmanaged is found before anything starts (lib/pacemaker/manager/decisions/doubts/unmanaged.ts). */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
-import { NO_FENCING } from "./holding.ts";
+import { hang, NO_FENCING } from "./holding.ts";
 import { DEVICE, Stage } from "./stage.ts";
 
 setDefaultTimeout(COMPUTING_LIMIT_MS);
@@ -440,4 +440,19 @@ test("a blocked resource stays blocked, although a stopped one needs it", () => 
   step(stage, OFF);
   expect(actions.sort()).toEqual(["probe 6", "probe 8"]);
   expect(stage.status("server6")).toBe(shown);
+});
+
+test.each([
+  ["is fenced, although quorum needs its vote", `${DEVICE}\nlocation switch F inf: server7`, ""],
+  ["blocks it without fencing", NO_FENCING, "server8"],
+])("a node without a manager that may have got a service by hand %s", (_, fencing, hosts) => {
+  const stage = Stage.open(`${fencing}\n${db()}\n${HOME}`);
+  step(stage, ON);
+  step(stage, () => moveByHand(stage, 7, 8));
+  stage.event(() => hang(stage, "server8", 600_000));
+  stage.world.crash(stage.node("server6"));
+  stage.pass(90);
+  OFF(stage);
+  stage.pass(60);
+  expect(stage.hostsOf("db")).toBe(hosts);
 });

@@ -108,7 +108,6 @@ test.each([
   ["promotable", "hangstop standby6@2118 pause7"],
   ["promotable", "hangstop restart hangstop@1662 maintenance@5663 maintenance7@4627"],
   ["unmanaged-holder-cut-off", "off6 stop8 repair@2014 boot8@1092 stop8 boot6@40"],
+  ["moved-by-hand-in-maintenance", "off6 cut8 repair manage manager8@12"],
+  ["moved-by-hand-in-maintenance", "off6 manager8 manage@10"],
 ])("no judge objects to %s, %s", judged);
-
-test.failing("A service that was moved by hand restarts if its manager crashes as the maintenance ends", () =>
-  judged("moved-by-hand-in-maintenance", "off6 cut8 repair manage manager8@12"));

@@ -136,6 +136,7 @@ export class Member {
       this.membership,
       this.trigger,
       () => this.doubts.claims.managers,
+      (id) => this.doubts.unmanaged.unprovenOn(id),
     );
     this.doubts = new Doubts(this, this.trigger);
     this.configure(lines).votes({});

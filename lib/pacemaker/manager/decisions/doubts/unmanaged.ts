@@ -212,6 +212,11 @@ export class Unmanaged {
     });
   }
 
+  /** Returns the resources that a node's history shows as stopped, but that have to be probed there before they start anywhere. */
+  unprovenOn(nodeId: string): readonly string[] {
+    return this.doubts(true).flatMap(({ node, resource }) => (node.id === nodeId ? resource : []));
+  }
+
   /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */
   private keepsHistory({ uname }: NodeName): boolean {
     const { context, membership } = this;

@@ -73,6 +73,8 @@ export class Standings {
     private readonly trigger: (reason: string, cause?: string) => void,
     /** Returns `Claims.managers`. */
     private readonly managers: () => readonly string[],
+    /** Returns `Unmanaged.unprovenOn`. */
+    private readonly unprovenOn: (id: string) => readonly string[],
   ) {
     this.absence = new Absence(context, membership);
     this.losses = new Losses(context, membership);
@@ -272,6 +274,7 @@ export class Standings {
       loss: this.losses.of(node.id) ?? this.losses.present,
       offAt: Math.max(...[...this.offAt].flatMap(([uname, at]) => (mayBe(uname) ? at : []))),
       runsNothing: () => runsNothing(historiesOf(state), context.settings),
+      awaitsProbes: () => this.unprovenOn(node.id).length > 0,
     };
   }
 

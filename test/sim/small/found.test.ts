@@ -110,4 +110,5 @@ test.each([
   ["unmanaged-holder-cut-off", "off6 stop8 repair@2014 boot8@1092 stop8 boot6@40"],
   ["moved-by-hand-in-maintenance", "off6 cut8 repair manage manager8@12"],
   ["moved-by-hand-in-maintenance", "off6 manager8 manage@10"],
+  ["device", "unmanage disable off7"],
 ])("no judge objects to %s, %s", judged);

@@ -67,6 +67,8 @@ export class Foresight implements Judge {
     const facts = this.factsOn(victim, status);
     const names = [cluster.service, ...cluster.things[0].ids];
     const found = survivalOf(status, facts).find(({ service }) => names.includes(service));
+    // A service that is meant to be stopped has no forecast, even if it still runs because it is left alone.
+    if (found === undefined && trial.has("disable")) return undefined;
     if (found === undefined || found.answer === "unknown") {
       // Nobody knows what has become of something that has failed to stop, or that has failed and is left alone.
       const isLeftFailed = status.failures.some(

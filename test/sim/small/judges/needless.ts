@@ -10,6 +10,7 @@ import type { SimNode } from "../../../../lib/simulator/sim-node.ts";
 import { LostHosts } from "../../audits/lost-hosts.ts";
 import { isQuorate } from "../../audits/quorum.ts";
 import { Violation } from "../../audits/violation.ts";
+import type { Migration } from "../../scenes/hypervisor.ts";
 import { follows, type Thing } from "../clusters.ts";
 import type { SmallEvent } from "../events.ts";
 import type { Failure } from "../failures.ts";
@@ -45,6 +46,8 @@ export class Needless implements Judge {
   private readonly endangered = new Set<Thing>();
   /** The hosts that have begun a demotion since the last rest. */
   private readonly demoted = new Set<SimNode>();
+  /** The migration under way, if an administrator had asked for it when it began. No later command can call it back. */
+  private ordered: Migration | undefined;
   private wasChanging = false;
   private isRested = true;
 
@@ -99,15 +102,20 @@ export class Needless implements Judge {
   }
 
   acting(sim: SimNode, resource: string, action: string): void {
+    const { cluster, hypervisor } = this.trial;
+    if (action === "migrate_to" && this.isOrdered(sim, cluster.things[0], resource))
+      this.ordered = hypervisor.sending;
     if (action !== "demote") return;
     this.judge(sim, resource, true);
     this.demoted.add(sim);
   }
 
   stopped(sim: SimNode, resource: string): void {
-    const { events, struckAt, world } = this.trial;
+    const { events, struckAt, world, hypervisor } = this.trial;
     const isByHand = events.at(-1)?.kind === "byhand" && world.now === struckAt;
-    if (!isByHand) this.judge(sim, resource, false);
+    const hasArrived = this.ordered?.source === sim.id && this.ordered === hypervisor.arrived;
+    if (hasArrived) this.ordered = undefined;
+    if (!isByHand && !hasArrived) this.judge(sim, resource, false);
     this.unrecovered = this.unrecovered.filter(
       (one) => one.sim !== sim || one.resource !== resource,
     );

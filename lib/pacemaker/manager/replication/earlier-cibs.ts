@@ -2,6 +2,7 @@
  * The CIBs that other nodes may still have. The ring goes on delivering for a moment after a cut, and neither side can tell which of
  * those changes the other has heard. So both go by what was confirmed (BEHAVIOUR.md "Changes during a cut").
  */
+import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { Context } from "../members/context.ts";
 import type { Membership } from "../members/membership.ts";
@@ -21,9 +22,16 @@ interface Replaced extends Position {
   readonly behind: Set<number>;
 }
 
+interface SharedCib {
+  readonly doc: CibDoc;
+  /** By then, a controller has begun the stops. Later ones must not stop what an administrator has started since. */
+  readonly until: Millis;
+  /** The last plan went by it. Its stops can outlast that time. */
+  isFollowed: boolean;
+}
+
 export class EarlierCibs {
-  /** The CIB before the first change that a quorum may lack, for a short time after this side has lost its own. */
-  shared: CibDoc | undefined;
+  private lastShared: SharedCib | undefined;
   /** The oldest first. */
   private replaced: readonly Replaced[] = [];
   private switches = 0;
@@ -32,6 +40,12 @@ export class EarlierCibs {
     private readonly context: Context,
     private readonly membership: Membership,
   ) {}
+
+  /** The CIB before the first change that a quorum may lack, for a short time after this side has lost its own. */
+  get shared(): CibDoc | undefined {
+    const last = this.lastShared;
+    return last && (last.isFollowed || this.context.now < last.until) ? last.doc : undefined;
+  }
 
   /** The change of the configuration with this number has replaced a CIB. */
   configured(before: CibDoc, upTo: number): void {
@@ -83,10 +97,14 @@ export class EarlierCibs {
     if (first !== undefined) this.share(first.doc);
   }
 
-  /** By its end, a controller has begun the stops. Later ones must not stop what an administrator has started since. */
   private share(doc: CibDoc): void {
-    this.shared = doc;
-    this.context.after("shared-cib", 2 * this.context.lossMs, () => this.forgetShared());
+    const { now, lossMs } = this.context;
+    this.lastShared = { doc, until: now + 2 * lossMs, isFollowed: false };
+  }
+
+  /** A plan begins, which goes by the shared CIB or by ours. */
+  planBegins(followsShared: boolean): void {
+    if (this.lastShared !== undefined) this.lastShared.isFollowed = followsShared;
   }
 
   /** All members have adopted the same CIB, and the other nodes have been judged. */
@@ -97,7 +115,6 @@ export class EarlierCibs {
 
   /** A quorum has our CIB, or the difference no longer matters. */
   forgetShared(): void {
-    this.shared = undefined;
-    this.context.cancel("shared-cib");
+    this.lastShared = undefined;
   }
 }

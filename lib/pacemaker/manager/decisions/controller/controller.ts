@@ -366,13 +366,12 @@ export class Controller {
   }
 
   /** Returns what the scheduler would get now. Every member can make it. */
-  input(holds = this.holds()): SchedulerInput {
+  input(holds = this.holds(), { doc } = this.stopping.plannedCib()): SchedulerInput {
     const { context, membership, standings } = this;
     const { quorate = false } = membership;
     const controller = membership.controller ?? context.config.nodeId;
     const { beingFenced } = this.fencing;
     const awaitsTakeover = holds.some(({ blocks }) => blocks === "takeover");
-    const doc = this.stopping.plannedCib();
     const doubts = this.doubts
       .all(this.inFlight.lost, this.stopping.isProbingUrgent, this.mustStop)
       .filter((doubt) => !this.stopping.canAwait(doubt));
@@ -403,7 +402,9 @@ export class Controller {
     if (!this.isOnlyAsking) this.demand.asked(this.mayOverlap && unfinished.length > 0);
     this.starvation.asked();
     const onlyFences = holds.some(({ blocks }) => blocks === "all-but-fencing");
-    this.request = { ...this.input(holds), doc: context.doc, unfinished, onlyFences };
+    const planned = this.stopping.plannedCib();
+    this.stopping.planBegins(planned);
+    this.request = { ...this.input(holds, planned), doc: context.doc, unfinished, onlyFences };
     context.effect({
       kind: "compute",
       id,

@@ -34,13 +34,17 @@ function isCopy(history: XmlElement): boolean {
   return task !== "stop" && (task !== "monitor" || status !== OpStatus.pending);
 }
 
+interface PlannedCib {
+  readonly doc: CibDoc;
+  /** What stops although our own configuration leaves it running. */
+  readonly due: readonly string[];
+}
+
 export class Stopping {
   /** How many more plans this node makes to stop everything by itself; undefined if it does not. */
   private plansLeft: number | undefined;
   /** A resource was found where it was not expected, and no plan since then was empty. */
   mayRunTwice = false;
-  /** The CIB whose configuration the last plan had instead of ours. Its stops can outlast the time for which all members keep it. */
-  private followed: CibDoc | undefined;
 
   constructor(
     private readonly context: Context,
@@ -58,22 +62,27 @@ export class Stopping {
     return awaitsManagers ? "normal" : "must-stop";
   }
 
+  /** The others may be taking over what runs here. */
+  private get isOutvoted(): boolean {
+    return this.mode !== "normal" && !this.context.ringHasQuorum;
+  }
+
   /** Returns the CIB from which to plan. Until it has stopped what the others take over, this side goes by their configuration. */
-  plannedCib(): CibDoc {
-    const { context, earlier, nodes } = this;
-    const shared = this.followed ?? earlier.shared;
-    this.followed = undefined;
-    if (shared === undefined || this.mode === "normal" || context.ringHasQuorum) return context.doc;
+  plannedCib(): PlannedCib {
+    const { context, nodes } = this;
+    const { shared } = this.earlier;
+    if (shared === undefined || !this.isOutvoted) return { doc: context.doc, due: [] };
     const due = wronglyKept(shared, context.doc, nodes, context.settings);
-    if (due.length > 0) {
-      const reason = "the other nodes may not know that it is unmanaged, and take it over";
-      for (const id of due) context.log("warning", `Stopping ${id}: ${reason}`);
-      this.followed = shared;
-      return asShared(shared, context.doc, nodes);
-    }
+    return { doc: due.length > 0 ? asShared(shared, context.doc, nodes) : context.doc, due };
+  }
+
+  /** The controller makes a plan from this CIB. */
+  planBegins({ due }: PlannedCib): void {
+    const reason = "the other nodes may not know that it is unmanaged, and take it over";
+    for (const id of due) this.context.log("warning", `Stopping ${id}: ${reason}`);
+    this.earlier.planBegins(due.length > 0);
     // What is started by hand from now on is left alone.
-    earlier.forgetShared();
-    return context.doc;
+    if (due.length === 0 && this.isOutvoted) this.earlier.forgetShared();
   }
 
   setAlone(isAlone: boolean): void {

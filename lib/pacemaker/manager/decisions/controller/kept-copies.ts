@@ -26,15 +26,28 @@ export interface HiddenCopy {
   readonly resource: string;
 }
 
+/** Returns whether anything that is left alone may be running on these nodes. */
+export function leavesAnyAlone(
+  doc: CibDoc,
+  nodes: readonly NodeName[],
+  settings: Settings,
+): boolean {
+  return nodes.some(({ id, uname }) =>
+    leftRunning(nodeState(doc, id)).some((one) => isLeftAlone(settings, one, uname)),
+  );
+}
+
+/** Returns whether the others start a resource after a fixed time, and rely on its stop on a side without quorum. */
+export function mustGiveUp(settings: Settings, id: string): boolean {
+  return settings.isTakenOverUnfenced(id) && settings.primitive(id)?.requires !== "nothing";
+}
+
 /** Reading the status takes time that the stops do not have. */
 function mayKeepAny(doc: CibDoc, nodes: readonly NodeName[], settings: Settings): boolean {
   if (settings.options.maintenanceMode) return false;
-  const states = nodes.map((node) => [node, nodeState(doc, node.id)] as const);
-  const isAlone = states.some(([{ uname }, state]) =>
-    leftRunning(state).some((id) => isLeftAlone(settings, id, uname)),
-  );
+  const isAlone = leavesAnyAlone(doc, nodes, settings);
   if (isAlone || nodes.length < 2) return isAlone;
-  const histories = states.flatMap(([, state]) => historiesOf(state));
+  const histories = nodes.flatMap(({ id }) => historiesOf(nodeState(doc, id)));
   return (
     histories.some((one) => hasFailure(one) && !isKnownDown(one)) ||
     settings.configured.status.cib.constraints.some(({ kind }) => kind === "ticket")
@@ -48,8 +61,7 @@ export function keptCopies(
   settings: Settings,
 ): readonly HiddenCopy[] {
   if (!mayKeepAny(doc, nodes, settings)) return [];
-  const isUrgent = (id: string): boolean =>
-    settings.isTakenOverUnfenced(id) && settings.primitive(id)?.requires !== "nothing";
+  const isUrgent = (id: string): boolean => mustGiveUp(settings, id);
   const all = stayingOn(nodes, doc, settings);
   return all.flatMap(({ node, running, staying, foreseen }) => {
     const own = (names: ReadonlySet<string>) =>

@@ -6,9 +6,9 @@ import { attr } from "../../../../base/xml/node.ts";
 import type { CibDoc } from "../../../cib/document.ts";
 import { lastEntry } from "../../../status/activity.ts";
 import { withoutInstance } from "../../../status/tree.ts";
-import { leftRunning, mayRun } from "../../members/activity.ts";
+import { mayRun } from "../../members/activity.ts";
 import { withConfigurationOf } from "../../replication/cib/pushed.ts";
-import { isLeftAlone, stayingOn } from "../../replication/claims/kept.ts";
+import { stayingOn } from "../../replication/claims/kept.ts";
 import type { Settings } from "../../values/settings.ts";
 import {
   historyIn,
@@ -17,6 +17,7 @@ import {
   transientAttributes,
   withTransient,
 } from "../../values/status-section.ts";
+import { leavesAnyAlone, mustGiveUp } from "./kept-copies.ts";
 
 /** Returns whether a resource may be running on a node, and no stop has been sent for it. */
 function awaitsStop(doc: CibDoc, { id }: NodeName, resource: string): boolean {
@@ -36,20 +37,16 @@ export function wronglyKept(
   nodes: readonly NodeName[],
   settings: Settings,
 ): readonly string[] {
-  const leavesAlone = ({ id, uname }: NodeName): boolean =>
-    leftRunning(nodeState(doc, id)).some((one) => isLeftAlone(settings, one, uname));
   // Reading the status takes time that the stops do not have.
-  if (!nodes.some(leavesAlone)) return [];
+  if (!leavesAnyAlone(doc, nodes, settings)) return [];
   const theirs = settings.of(shared);
   if (!theirs.options.stopsWithoutQuorum || !theirs.options.takesOverUnfenced) return [];
-  const isTakenOver = (id: string): boolean =>
-    theirs.isTakenOverUnfenced(id) && theirs.primitive(id)?.requires !== "nothing";
   const ours = stayingOn(nodes, doc, settings);
   return stayingOn(nodes, shared, theirs).flatMap(({ node, running, staying }, at) =>
     running.filter((id) => {
       const isKept = ours[at]!.foreseen.has(withoutInstance(id));
       const isExpected = staying.has(withoutInstance(id));
-      return isKept && !isExpected && isTakenOver(id) && awaitsStop(doc, node, id);
+      return isKept && !isExpected && mustGiveUp(theirs, id) && awaitsStop(doc, node, id);
     }),
   );
 }

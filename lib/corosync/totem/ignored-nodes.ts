@@ -148,9 +148,18 @@ export class IgnoredNodes {
     dropOldest(this.badLinks);
   }
 
+  private keptOutMs(id: number, consensusMs: Millis): Millis {
+    return wait((this.badLinks.get(id)?.count ?? 1) - 1, LONGEST_WAIT) * consensusMs;
+  }
+
+  /** Returns whether a node was left out for its link so recently that it would still be kept out. */
+  isBackEarly(now: Millis, id: number, consensusMs: Millis): boolean {
+    return now < (this.badLinks.get(id)?.at ?? NEVER) + this.keptOutMs(id, consensusMs);
+  }
+
   /** Ignores a node with a bad link, whatever it answers. Returns for how long. */
   keepOut(now: Millis, id: number, consensusMs: Millis): Millis {
-    const waitMs = wait((this.badLinks.get(id)?.count ?? 1) - 1, LONGEST_WAIT) * consensusMs;
+    const waitMs = this.keptOutMs(id, consensusMs);
     const [found, until] = [this.nodes.get(id), now + waitMs];
     if (found) this.nodes.set(id, { ...found, ignoredUntil: until, admissibleFrom: until });
     return waitMs;

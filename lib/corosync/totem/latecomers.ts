@@ -52,6 +52,14 @@ export function noteLatecomers(ring: RingState, ids: readonly number[]): void {
   for (const id of without(ids, ring.latecomers.keys())) ring.latecomers.set(id, ring.now);
 }
 
+/** Returns the nodes that are back soon after they were left out for their links. An original lets them in again at once. */
+function backEarly(ring: RingState): readonly number[] {
+  const { now, timers, ignoredNodes } = ring;
+  const strangers = without(ring.proc, [ring.nodeId, ...ring.members]);
+  const ids = strangers.filter((id) => ignoredNodes.isBackEarly(now, id, timers.consensusMs));
+  return canSpare(ring, ids) ? ids : [];
+}
+
 /** Returns whether no ring has formed although all nodes answer, and those that miss another have had the time to say so. */
 function isLastResort(ring: RingState): boolean {
   const { now, timers, lostAt, latecomers, failed } = ring;
@@ -66,6 +74,8 @@ export function failLatecomers(ring: RingState): boolean {
   if (isHeldTogether(ring)) return false;
   const missing = missingNodes(ring);
   noteLatecomers(ring, missing);
+  const early = backEarly(ring);
+  noteLatecomers(ring, early);
   if (ring.doubtsOwnLink || now < ring.lostAt + timers.consensusMs) return false;
   if (givingWayMs(ring, missing) > 0) return false;
   const worst = isLastResort(ring) ? worstLink(ring) : undefined;
@@ -73,8 +83,8 @@ export function failLatecomers(ring: RingState): boolean {
   const hasHadAttempt = now - ring.failedAt >= ATTEMPT_PART * timers.tokenMs;
   const lossy = lossyNodes(ring);
   // A node that loses packets from most others has missed the latecomers by its own fault.
-  const isJudge = hasHadAttempt && (lossy.length === 0 || canSpare(ring, lossy));
-  const late = isJudge ? without([...latecomers.keys()], ring.failed) : [];
+  const isJudge = lossy.length === 0 || canSpare(ring, lossy);
+  const late = hasHadAttempt ? without(isJudge ? [...latecomers.keys()] : early, ring.failed) : [];
   const ids = missing.length > 0 ? missing : late;
   if (ids.length === 0 || !canSpare(ring, [...ids, ...unheardMembers(ring)])) return false;
   ring.failed = ascending([...ring.failed, ...ids]);

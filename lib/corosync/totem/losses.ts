@@ -90,8 +90,9 @@ export function worstLink(ring: RingState): number | undefined {
 
 /**
  * Returns whether a node's link is so bad that what it says about others means nothing. A lost ping or two must not be enough: if two
- * nodes cannot reach each other, and the members took different sides, both would be left out.
+ * nodes cannot reach each other, and the members took different sides, both would be left out. Among three, only one takes a side.
  */
 export function hasBadLink(ring: RingState, id: number): boolean {
-  return lossesOf(ring, id).silentMs > ring.timers.tokenMs / 2 && worstLink(ring) === id;
+  const isSure = ring.proc.length === 3 || lossesOf(ring, id).silentMs > ring.timers.tokenMs / 2;
+  return isSure && worstLink(ring) === id;
 }

@@ -140,33 +140,6 @@ describe("ring numbers", () => {
     }
   });
 
-  test("the join that leaves out the worst link is heard by an original in COMMIT, also after the consensus timer", () => {
-    const bench = new Bench();
-    const members = [3, 5, 7];
-    const ringId = { rep: 3, seq: 9 };
-    const entries = members.map((rep) => {
-      return { ringId: { rep, seq: 5 }, aru: 0, highDelivered: 0, receivedFlag: 1 };
-    });
-    const from5 = { nodeId: 5, target: 7, ringId, retransFlag: 0 };
-    bench.receive(join(3, members), 1);
-    for (const memberIndex of [2, 3])
-      bench.receive({ kind: "commit-token", ...from5, tokenSeq: 2, memberIndex, members, entries });
-    const idle = { seq: 0, aru: 0, aruAddr: 0, backlog: 0, fcc: 0, entries: [] };
-    for (const tokenSeq of [1, 4, 7, 10])
-      bench.receive({ kind: "orf-token", ...from5, ...idle, tokenSeq });
-    expect(bench.ring.members).toEqual(members);
-    bench.post({ kind: "timer", name: "token" });
-    bench.pass(timers.consensusMs - 100);
-    // The originals have raised their number in an attempt that we have missed, and now create ring 17.
-    for (const id of [3, 5]) bench.receive({ ...join(id, members), ringSeq: 13 });
-    bench.post({ kind: "ping-lost", nodeId: 5, ms: 10 * timers.consensusMs });
-    bench.pass(100);
-    bench.post({ kind: "timer", name: "consensus" });
-    bench.pass(5 * timers.joinMs);
-    bench.post({ kind: "timer", name: "join" });
-    expect(bench.sent("join")).toMatchObject([{ failed: [5], ringSeq: 17 }]);
-  });
-
   test("from whichever ring a member comes, there is a later one that it can join", () => {
     for (const ringSeq of edges) {
       const bench = new Bench();

@@ -54,8 +54,6 @@ export interface NodeEvidence {
   readonly offAt: Millis | undefined;
   /** Returns whether its history proves that no service runs there. */
   runsNothing(): boolean;
-  /** Returns whether a maintenance has ended since its history was written, so that somebody may have started a service there. */
-  awaitsProbes(): boolean;
 }
 
 /** What is the same for all nodes. */
@@ -85,7 +83,7 @@ export interface Standing {
   readonly until?: Millis | undefined;
   /** On the ring without a manager: services may be running there. */
   readonly mayRun?: boolean;
-  /** It ran nothing when its manager was lost. Resources that were added later change nothing, but the end of a maintenance does. */
+  /** It ran nothing when its manager was lost. Resources that were added later change nothing. */
   readonly isIdle?: boolean;
   /** Away: it may have had quorum lately, and may still be stopping its services. */
   readonly mayBeStopping?: boolean;
@@ -117,7 +115,7 @@ function onRing(
   const wasTakenOver =
     was?.recorded === "up" && (was.is === "presumed-down" || was.mayRun === false);
   const mayRun = recorded === "up" ? options.fencingEnabled || !wasTakenOver : seen.hadManager;
-  const isIdle = mayRun && (was?.isIdle === true || seen.runsNothing()) && !seen.awaitsProbes();
+  const isIdle = mayRun && (was?.isIdle === true || seen.runsNothing());
   const isBooting = mayRun && recorded === "nothing";
   const until = waitUntil(isBooting ? Math.max(MANAGER_MS, at.deadtimeMs) : MANAGER_MS);
   if (until !== undefined) return { is: "no-manager", until, mayRun, isIdle };

@@ -24,7 +24,6 @@ function play(...steps) {
     deadtimeMs: 30_000,
     takeoverDelayMs: 3000,
     runsNothing: () => false,
-    awaitsProbes: () => false,
   };
   let standing: ReturnType<typeof nextStanding> | undefined;
   const states = steps.map(([second, change]) => {

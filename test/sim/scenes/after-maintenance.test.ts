@@ -442,10 +442,12 @@ test("a blocked resource stays blocked, although a stopped one needs it", () => 
   expect(stage.status("server6")).toBe(shown);
 });
 
+const FENCING = `${DEVICE}\nlocation switch F inf: server7`;
+
 test.each([
-  ["is fenced, although quorum needs its vote", `${DEVICE}\nlocation switch F inf: server7`, ""],
-  ["blocks it without fencing", NO_FENCING, "server8"],
-])("a node without a manager that may have got a service by hand %s", (_, fencing, hosts) => {
+  ["while quorum needs its vote", FENCING],
+  ["without fencing", NO_FENCING],
+])("a node without a manager blocks a service that it may have got by hand, %s", (_, fencing) => {
   const stage = Stage.open(`${fencing}\n${db()}\n${HOME}`);
   step(stage, ON);
   step(stage, () => moveByHand(stage, 7, 8));
@@ -454,5 +456,51 @@ test.each([
   stage.pass(90);
   OFF(stage);
   stage.pass(60);
-  expect(stage.hostsOf("db")).toBe(hosts);
+  expect(stage.hostsOf("db")).toBe("server8");
+  expect(stage.status("server7")).toContain("db may be running on server8");
+});
+
+test("that service stays blocked if the other nodes restart one after the other", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  step(stage, ON);
+  step(stage, () => moveByHand(stage, 7, 8));
+  stage.event(() => hang(stage, "server8", 6_000_000));
+  stage.pass(90);
+  OFF(stage);
+  for (const name of ["server6", "server7"]) {
+    stage.pass(60);
+    stage.world.killManager(stage.node(name));
+  }
+  stage.pass(60);
+  expect(stage.hostsOf("db")).toBe("server8");
+});
+
+test("a maintenance costs no quorum while that needs the vote of a node without a manager", () => {
+  const stage = Stage.open(`${FENCING}\n${db()}\n${HOME}`);
+  stage.world.crash(stage.node("server6"));
+  stage.pass(40);
+  hang(stage, "server8", 6_000_000);
+  stage.pass(90);
+  ON(stage);
+  stage.pass(5);
+  OFF(stage);
+  stage.pass(90);
+  expect(stage.hostsOf("db")).toBe("server7");
+  expect(stage.world.power.calls.map(({ target }) => target)).toEqual(["server6"]);
+});
+
+test.each([
+  "location nowhere db resource-discovery=never -inf: server8",
+  "location only db resource-discovery=exclusive 100: server7",
+  "property enable-startup-probes=false",
+])("a node without a manager blocks nothing that it would not have probed: %s", (line) => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  step(stage, () => stage.configure(line));
+  step(stage, ON);
+  step(stage, OFF);
+  hang(stage, "server8", 6_000_000);
+  stage.pass(90);
+  stage.world.agents.die(stage.world.now, 7, "db");
+  stage.pass(40);
+  expect(stage.hostsOf("db")).toBe("server7");
 });

@@ -127,8 +127,8 @@ export const roundSchemas = [
     losses: maybe(v.array(loss)),
     /** Its record of what may be running. */
     claims: maybe(statedClaims),
-    /** Its histories that no probe has confirmed since a maintenance (decisions/doubts/unmanaged.ts). */
-    unconfirmed: maybe(texts),
+    /** By the CIB id of their node, the histories that no probe has confirmed since a maintenance (decisions/doubts/unmanaged.ts). */
+    unconfirmed: maybe(v.array(v.strictTuple([text, texts]))),
     /** What it knows of remote nodes, as a `status` element (replication/remote/memory.ts). */
     remotes: maybe(text),
     /** Its private attributes, as a second `transient_attributes` element. */

@@ -399,7 +399,8 @@ export class Replica {
     this.silence.roundBegins(this.standings.mayBringCopies);
     for (const body of this.context.port.configuration()) this.context.multicastPart(body);
     const isServing = this.executor.runningResources.length > 0;
-    const doubts = { claims: claims.stated, ...unmanaged.stated };
+    const withoutManager = this.standings.all.filter(({ mayRun }) => mayRun);
+    const doubts = { claims: claims.stated, ...unmanaged.stated(withoutManager) };
     this.round.begin(diverged, { isServing, ...doubts, ...this.fencer.guards.stated });
   }
 

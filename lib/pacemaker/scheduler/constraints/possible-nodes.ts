@@ -102,11 +102,29 @@ const constraintsOf = memoized((status: ClusterStatus) => {
 const concerns = (named: ResourceState, resource: ResourceState | undefined): boolean =>
   resource !== undefined && (resource.id === named.id || concerns(named, resource.parent));
 
+const concerning = (
+  all: ReadonlyMap<string, readonly Location[]>,
+  resource: ResourceState,
+): readonly Location[] =>
+  (all.get(rootOf(resource).id) ?? []).filter(({ rsc }) => concerns(rsc, resource));
+
+/** Returns false if the configuration says for good that a resource is not looked for on a node. */
+export function isProbedOn(status: ClusterStatus, resource: ResourceState, node: string): boolean {
+  if (!status.options.startupProbes) return false;
+  const { certain, possible } = constraintsOf(status);
+  const names = ({ nodes }: Location): boolean => nodes.some((one) => one.node.name === node);
+  const having = (all: typeof certain, mode: Discovery): readonly Location[] =>
+    concerning(all, resource).filter(({ discovery }) => discovery === mode);
+  const exclusive = having(possible, Discovery.exclusive);
+  return exclusive.length > 0
+    ? exclusive.some(names)
+    : !having(certain, Discovery.never).some(names);
+}
+
 /** Returns whether the locations of a resource, or those of its group or clone, keep it off a node for good. */
 function isKeptOff(status: ClusterStatus, resource: ResourceState, node: string): boolean {
   const { certain, possible } = constraintsOf(status);
-  const own = (all: typeof certain): readonly Location[] =>
-    (all.get(rootOf(resource).id) ?? []).filter(({ rsc }) => concerns(rsc, resource));
+  const own = (all: typeof certain): readonly Location[] => concerning(all, resource);
   const scoreIn = ({ nodes }: Location): number | undefined =>
     nodes.find((one) => one.node.name === node)?.score;
   const bans = (one: Location): boolean => (scoreIn(one) ?? 0) <= -INFINITY;

@@ -15,6 +15,7 @@ import type { SmallEvent } from "../events.ts";
 import { isWhole, works } from "../hosts.ts";
 import type { Trial } from "../trial.ts";
 import type { Judge } from "./judge.ts";
+import { isDisabled } from "./status.ts";
 
 const DEVICE = { votes: 1, algorithm: "ffsplit", tieBreaker: "lowest" } as const;
 
@@ -68,7 +69,7 @@ export class Foresight implements Judge {
     const names = [cluster.service, ...cluster.things[0].ids];
     const found = survivalOf(status, facts).find(({ service }) => names.includes(service));
     // A service that is meant to be stopped has no forecast, even if it still runs because it is left alone.
-    if (found === undefined && trial.has("disable")) return undefined;
+    if (found === undefined && trial.has("disable") && isDisabled(trial, status)) return undefined;
     if (found === undefined || found.answer === "unknown") {
       // Nobody knows what has become of something that has failed to stop, or that has failed and is left alone.
       const isLeftFailed = status.failures.some(

@@ -53,6 +53,7 @@ import {
   failedProbes,
   outOfReach,
   statelessOn,
+  unprovenOn,
   unreachedInstances,
 } from "../doubts/out-of-reach.ts";
 import { type HiddenCopy, keptCopies, withoutCopies } from "./kept-copies.ts";
@@ -247,7 +248,11 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     !record?.claims?.isTakenOver(node.id, resource);
   const unreached = [
     ...outOfReach(copy, unfenced, claimedOn, settings, isFencing),
-    ...standings.flatMap((node) => statelessOn(copy, node, claimedOn(node), settings)),
+    ...standings.flatMap((node) =>
+      facts.deferred?.includes(node)
+        ? unprovenOn(node, claimedOn(node), settings)
+        : statelessOn(copy, node, claimedOn(node), settings),
+    ),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),
   ].filter(isOpen);
   const held = [

@@ -158,10 +158,8 @@ export class Doubts {
     const state = nodeState(doc, node.id);
     const unlisted = state === undefined ? [] : this.claims.unlisted(state);
     return {
-      unlisted: [
-        ...unlisted.flatMap(([id, { endsWithManager }]) => (endsWithManager ? [] : id)),
-        ...(node.mayRun ? this.unmanaged.unprovenOn(node.id) : []),
-      ],
+      unlisted: unlisted.flatMap(([id, { endsWithManager }]) => (endsWithManager ? [] : id)),
+      unproven: node.mayRun ? this.unmanaged.unprovenOn(node.id) : [],
       kept: keptOn(node, this.claims.on(node.id), settings),
     };
   }

@@ -35,6 +35,8 @@ const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
 export interface ClaimedOn {
   /** What may be running there although its history lacks it. */
   readonly unlisted: readonly string[];
+  /** What somebody may have started there by hand, although its history shows it as stopped. */
+  readonly unproven?: readonly string[];
   /** What it does not stop by itself. */
   readonly kept: readonly string[];
 }
@@ -63,10 +65,11 @@ function mayRunOn(
   id: string,
   doc: CibDoc,
   settings: Settings,
-  { unlisted, kept }: ClaimedOn,
+  { unlisted, unproven = [], kept }: ClaimedOn,
 ): readonly string[] {
   const state = nodeState(doc, id);
-  if (state && child(state, "lrm")) return [...new Set([...leftRunning(state), ...unlisted])];
+  if (state && child(state, "lrm"))
+    return [...new Set([...leftRunning(state), ...unlisted, ...unproven])];
   const active = allHistories(doc).filter((history) => !isKnownDown(history));
   const elsewhere = new Set(active.map((history) => withoutInstance(idOf(history))));
   // One container of a bundle may be there, even if others are known to run elsewhere.
@@ -123,6 +126,17 @@ export function outOfReach(
   ].filter(({ resource }) => !runsEverywhere(resource, settings));
 }
 
+/** Returns what may have been started by hand on an idle node whose fencing is put off. */
+export function unprovenOn(
+  node: NodeStanding,
+  { unproven = [] }: ClaimedOn,
+  settings: Settings,
+): readonly Doubt[] {
+  return unproven
+    .filter((id) => !runsEverywhere(id, settings))
+    .map((resource) => ({ cause: "out-of-reach", node, resource }));
+}
+
 /** Returns the clone that a doubt is about, if one of its instances can be set aside for it. A bundle is held as a whole. */
 export function cloneOf({ cause, resource }: Doubt, settings: Settings): ResourceState | undefined {
   const primitive = cause === "out-of-reach" ? settings.primitive(resource) : undefined;
@@ -159,7 +173,11 @@ export function statelessOn(
   claimed: ClaimedOn,
   settings: Settings,
 ): readonly Doubt[] {
-  if (!settings.options.hasStateless || node.isIdle) return [];
+  if (!settings.options.hasStateless) return [];
+  if (node.isIdle)
+    return unprovenOn(node, claimed, settings).filter(({ resource }) =>
+      settings.isStateless(resource),
+    );
   return (node.mayRun || node.mayGoOn ? mayRunOn(node.id, doc, settings, claimed) : claimed.kept)
     .filter((id) => settings.isStateless(id) && !runsEverywhere(id, settings))
     .filter((id) => !node.mayGoOn || !acceptsSplit(settings.primitive(id)!))

@@ -10,6 +10,7 @@ import { childById } from "../../../../base/xml/by-id.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { sectionOf } from "../../../cib/document.ts";
 import { mentions } from "../../../cib/meta.ts";
+import { isProbedOn } from "../../../scheduler/constraints/possible-nodes.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
@@ -163,19 +164,23 @@ export class Unmanaged {
     if (isAnswer && this.isDue(resource, node)) own.delete(resource);
   }
 
-  /** The outdated histories of this node. The next controller may have missed the maintenance, or its beginning. */
-  get stated(): { readonly unconfirmed?: string[] } {
-    const own = [...(this.outdated.get(this.context.self.id) ?? [])];
-    return own.length > 0 ? { unconfirmed: own } : {};
+  /**
+   * Returns the outdated histories of this node, and of nodes that have no manager to state their own. The next controller may have
+   * missed the maintenance, or its beginning.
+   */
+  stated(others: readonly NodeName[]): { readonly unconfirmed?: [string, string[]][] } {
+    const all = [this.context.self, ...others]
+      .map(({ id }): [string, string[]] => [id, [...(this.outdated.get(id) ?? [])]])
+      .filter(([, resources]) => resources.length > 0);
+    return all.length > 0 ? { unconfirmed: all } : {};
   }
 
   /** All members have adopted the same CIB. */
   roundEnded(): void {
-    const { context, membership } = this;
-    for (const nodeId of membership.members) {
-      const { uname, unconfirmed = [] } = membership.statementOf(nodeId)!;
-      this.add(context.cibName(nodeId, uname).id, unconfirmed);
-    }
+    const { membership } = this;
+    for (const nodeId of membership.members)
+      for (const [id, resources] of membership.statementOf(nodeId)!.unconfirmed ?? [])
+        this.add(id, resources);
     this.read = [];
     this.update();
   }
@@ -214,7 +219,14 @@ export class Unmanaged {
 
   /** Returns the resources that a node's history shows as stopped, but that have to be probed there before they start anywhere. */
   unprovenOn(nodeId: string): readonly string[] {
-    return this.doubts(true).flatMap(({ node, resource }) => (node.id === nodeId ? resource : []));
+    const isAsked = ({ node, resource }: Doubt): boolean => {
+      const { configured } = this;
+      const primitive = configured && servicesIn(configured).get(resource);
+      return primitive !== undefined && isProbedOn(configured!.status, primitive, node.uname);
+    };
+    return this.doubts(true)
+      .filter((doubt) => doubt.node.id === nodeId && isAsked(doubt))
+      .map(({ resource }) => resource);
   }
 
   /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */

@@ -102,7 +102,10 @@ export class Standings {
     );
     const isNeeded = votesOf(others, votes) < neededVotes && hasDevice !== true;
     const isDeferred = isNeeded && fencingEnabled && noQuorumPolicy !== "ignore";
-    return unclean.filter(({ isIdle }) => isDeferred && isIdle);
+    // A manager that returns in time can still find what was moved there by hand.
+    const isAwaited = ({ id, is }: NodeStanding): boolean =>
+      is === "no-manager" && this.unprovenOn(id).length > 0;
+    return unclean.filter((node) => isDeferred && node.isIdle && !isAwaited(node));
   }
 
   /** A node whose services were taken over without fencing is back with its manager. */
@@ -274,7 +277,6 @@ export class Standings {
       loss: this.losses.of(node.id) ?? this.losses.present,
       offAt: Math.max(...[...this.offAt].flatMap(([uname, at]) => (mayBe(uname) ? at : []))),
       runsNothing: () => runsNothing(historiesOf(state), context.settings),
-      awaitsProbes: () => this.unprovenOn(node.id).length > 0,
     };
   }
 

@@ -4,9 +4,10 @@
  */
 import { loadavg } from "node:os";
 import type { Browser, Page } from "playwright-core";
+import { inTime } from "../../lib/runtime/clock.ts";
 import { LabPage, openBrowser } from "../e2e/browser.ts";
 import { allOnline, startNodes } from "../e2e/cluster.ts";
-import { Lab, until } from "../e2e/hosts.ts";
+import { Lab } from "../e2e/hosts.ts";
 import { LAB, requirePackages } from "../packages.ts";
 import { useOf } from "./pages.ts";
 
@@ -14,16 +15,16 @@ const SERVICES = 100;
 const LIMIT_MS = 120_000;
 
 /** By path, a text from each answer of the server that the screen needs. */
-const SCREENS: Readonly<Record<string, readonly (string | RegExp)[]>> = {
-  "/": ["Failover"],
-  "/why": ["s99"],
-  "/why/s1": ["What would change"],
-  "/history": ["As a table"],
+const SCREENS: Readonly<Record<string, readonly RegExp[]>> = {
+  "/": [/^Failover$/],
+  "/why": [/^s99$/],
+  "/why/s1": [/^What would change/],
+  "/history": [/As a table/],
   "/what-if?dead=server7": [/^What the cluster would do/],
-  "/nodes": ["The standbys have not been checked"],
-  "/cluster": ["is not in maintenance", /^There is no order or colocation|^s99$/],
-  "/change": ["See what happens"],
-  "/log": ["The log of all", /Result of/],
+  "/nodes": [/The standbys have not been checked/],
+  "/cluster": [/is not in maintenance/, /^There is no order or colocation|^s99$/],
+  "/change": [/See what happens/],
+  "/log": [/^The log of all/, /Result of/],
 };
 
 const primitive = (id: string, service: string): string =>
@@ -62,6 +63,33 @@ export const PARTS: Readonly<Record<string, Input>> = {
   mixed: { nodes: 5, service: mixedService },
 };
 
+/**
+ * Runs in the page, and resolves once it has drawn all these texts. Playwright's own search would add its time to the screen's, since it
+ * loads a large script into the page, and runs on the page's thread.
+ */
+function drawn(sources: readonly string[]): Promise<void> {
+  const isShown = (source: string): boolean => {
+    const [pattern, texts] = [
+      RegExp(source),
+      document.createTreeWalker(document, NodeFilter.SHOW_TEXT),
+    ];
+    for (let text = texts.nextNode(); text !== null; text = texts.nextNode())
+      if (pattern.test(text.nodeValue ?? "") && text.parentElement?.checkVisibility()) return true;
+    return false;
+  };
+  return new Promise((resolve) => {
+    const look = (): void => {
+      if (!sources.every(isShown)) return;
+      changes.disconnect();
+      // A timer of a frame's callback fires when that frame has been painted.
+      requestAnimationFrame(() => setTimeout(resolve));
+    };
+    const changes = new MutationObserver(look);
+    changes.observe(document, { subtree: true, childList: true, characterData: true });
+    look();
+  });
+}
+
 /** Loads the page anew, and prints how long it takes until the screen is whole. */
 async function visit(lab: Lab, page: Page, address: string, path: string): Promise<void> {
   const server = async (): Promise<number> =>
@@ -70,11 +98,11 @@ async function visit(lab: Lab, page: Page, address: string, path: string): Promi
   await tools.send("Performance.enable", { timeDomain: "threadTicks" });
   const [before, begun] = [await server(), performance.now()];
   await page.goto(address + path);
-  for (const text of SCREENS[path] ?? []) {
-    // Playwright's own wait soon looks only twice a second.
-    const look = async () => (await page.getByText(text).first().isVisible()) || undefined;
-    await until(`${text} on ${path}`, LIMIT_MS, look, undefined, 40);
-  }
+  const texts = JSON.stringify(SCREENS[path]?.map(({ source }) => source));
+  const question = { expression: `(${drawn})(${texts})`, awaitPromise: true };
+  const seen = await inTime(tools.send("Runtime.evaluate", question), LIMIT_MS);
+  if (seen === undefined || seen.exceptionDetails)
+    throw new Error(`${path} does not show ${texts}`);
   const ms = performance.now() - begun;
   const { metrics } = await tools.send("Performance.getMetrics");
   await tools.detach();

@@ -5,8 +5,14 @@
 import { INFINITY, scoreText } from "../../base/score.ts";
 import type { Instant } from "../../base/time/instant.ts";
 import type { CibDoc } from "../../pacemaker/cib/document.ts";
+import type { Schedule } from "../../pacemaker/scheduler/schedule.ts";
 import { inject, NO_INJECTIONS } from "../../pacemaker/simulate/inject.ts";
-import { afterStandby, atRest, isLargeCluster } from "../../pacemaker/simulate/settle.ts";
+import {
+  afterStandby,
+  atRest,
+  isEmptyPlan,
+  isLargeCluster,
+} from "../../pacemaker/simulate/settle.ts";
 import { StatusEdit } from "../../pacemaker/simulate/status-edit.ts";
 import type { ClusterStatus, NodeState, ResourceState } from "../../pacemaker/status/state.ts";
 import { readStatus } from "../../pacemaker/status/status.ts";
@@ -63,10 +69,13 @@ export class Takeovers {
   /** By the nodes in standby. Members of a group ask for the same ones. */
   private readonly trials = new Map<string, ClusterStatus>();
 
-  constructor(status: ClusterStatus, now: Instant) {
+  /** @param plan of the cluster as it is */
+  constructor(plan: Schedule, now: Instant) {
+    const { status } = plan;
     this.status = status;
     this.now = now;
     this.isLarge = isLargeCluster(status);
+    if (isEmptyPlan(plan)) this.trials.set("", status);
   }
 
   /** Returns who takes over a resource from the node that was chosen for it. */

@@ -20,6 +20,9 @@ export function isLargeCluster({ resources, nodes }: ClusterStatus): boolean {
   return resources.flatMap(leavesOf).length * nodes.length > LARGE;
 }
 
+/** Returns whether a plan has no action. Its cluster is at rest then, which needs no simulation. */
+export const isEmptyPlan = ({ graph }: Schedule): boolean => graph.synapses.length === 0;
+
 /** Carries a plan out on a copy of its CIB. All actions succeed, except for those that are held. */
 export function executePlan(
   { status, graph }: Schedule,

@@ -11,7 +11,9 @@ import { type CibDoc, cibDoc, sectionOf, withSection } from "../cib/document.ts"
 import { withWholeStarts } from "../cib/service-stops.ts";
 import { upgradeRoot } from "../cib/upgrade.ts";
 import { predictedPlan } from "../manager/decisions/controller/loops.ts";
+import type { Schedule } from "../scheduler/schedule.ts";
 import { type Consequence, consequences, type PredictedChanges } from "../simulate/consequences.ts";
+import { isEmptyPlan } from "../simulate/settle.ts";
 import type { DurationOf, Outage } from "../simulate/timetable.ts";
 
 export interface EditPlan {
@@ -33,6 +35,7 @@ export interface EditPlan {
 }
 
 const DIGEST_LENGTH = 4;
+const NO_CHANGES: PredictedChanges = { changes: [], loop: [] };
 
 /** Returns what two plans share if they have the same changes, whatever their versions are. */
 export const digestOfPlan = ({ id }: EditPlan): string => id.replace(/.*-/, "");
@@ -96,18 +99,22 @@ export function planChange(
   return changePlanner(live, now, recorded)(changed);
 }
 
-/** Returns `planChange` for several changes of one CIB. What the cluster does without them is predicted only once. */
+/**
+ * Returns `planChange` for several changes of one CIB. What the cluster does without them is predicted only once.
+ * @param present the schedule of that CIB, if it has been made already
+ */
 export function changePlanner(
   live: CibDoc,
   now: Instant,
   recorded?: DurationOf,
+  present?: Schedule,
 ): (changed: XmlElement) => EditPlan | Rejection {
   const predict = (root: XmlElement): PredictedChanges | Rejection => {
     const upgraded = upgradeRoot(root);
     if (isRejection(upgraded)) return upgraded;
     return consequences(cibDoc(upgraded.root), now, predictedPlan, recorded);
   };
-  const unchanged = lazy(() => predict(live.root));
+  const unchanged = lazy(() => (present && isEmptyPlan(present) ? NO_CHANGES : predict(live.root)));
   return (changed) => {
     const before = unchanged();
     if (isRejection(before)) return before;

@@ -75,9 +75,9 @@ function play(seed: number, event: "failure" | "standby"): string | undefined {
   const { status } = plan;
   const explanations = explain(plan, resource);
   const facts = { status, explanations, history: [], formatTime: String };
-  const view = whyView(foresee(explanations[0]!, status, now), facts);
+  const view = whyView(foresee(explanations[0]!, plan, now), facts);
   const display = { scoreOf: () => undefined, formatTime: String, node: undefined, scores: false };
-  const said = explanationText(new Takeovers(status, now).withProspects(explanations[0]!), display);
+  const said = explanationText(new Takeovers(plan, now).withProspects(explanations[0]!), display);
 
   if (event === "standby") stage.attribute(host, host, "standby", "on");
   else {

@@ -70,7 +70,7 @@ export async function explainResource(args: ExplainArgs, caller: Session): Promi
     const isLive = args.xmlFile === undefined && session.env["CIB_file"] === undefined;
     const live = isLive ? await liveFacts(session, plan.status) : {};
     const evidence = isLive ? await evidenceFor(session, plan, name) : [];
-    const takeovers = new Takeovers(plan.status, now);
+    const takeovers = new Takeovers(plan, now);
     const explained = explain(plan, name, { ...live, evidence }).map((e) =>
       takeovers.withProspects(e),
     );

@@ -89,9 +89,9 @@ export const answerWhy: RouteHandler = async (context) => {
   const history = isAdministrator ? recorded : recorded.map(withoutCause);
   const facts = { status: plan.status, explanations, history, formatTime: localTime };
   const past = await pastFailuresOf(reading, plan.status, name);
-  const view = whyView(foresee(main, plan.status, now), { ...facts, past });
+  const view = whyView(foresee(main, plan, now), { ...facts, past });
   const ports = openPorts(session);
-  const planFor = changePlanner(doc, now, await recordedDurations(reading));
+  const planFor = changePlanner(doc, now, await recordedDurations(reading), plan);
   const pricing = { session, ports, doc, planFor };
   const options: WhyOption[] = [];
   for (const option of view.options) options.push(await priced(option, pricing));

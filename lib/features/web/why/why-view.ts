@@ -9,6 +9,7 @@ import { Takeovers } from "../../../diagnosis/explain/takeovers.ts";
 import { failureText, type Wording } from "../../../diagnosis/explain/text/causes.ts";
 import type { PastFailure } from "../../../diagnosis/forecast/past-failure.ts";
 import type { HistoryEntry } from "../../../pacemaker/history/record.ts";
+import type { Schedule } from "../../../pacemaker/scheduler/schedule.ts";
 import {
   healthText,
   serviceHealth,
@@ -75,11 +76,11 @@ export interface Foreseen {
 }
 
 /** Asks the scheduler, which takes several simulations of the cluster. */
-export function foresee(e: Explanation, status: ClusterStatus, now: Instant): Foreseen {
-  const takeovers = new Takeovers(status, now);
+export function foresee(e: Explanation, plan: Schedule, now: Instant): Foreseen {
+  const takeovers = new Takeovers(plan, now);
   const takeover = takeovers.of(e);
   const judged = takeovers.withProspects(e, takeover);
-  const { explanation, home } = afterReturn(status.cib.doc, now, judged);
+  const { explanation, home } = afterReturn(plan.status.cib.doc, now, judged);
   return { explanation, foresight: { ...takeover, home } };
 }
 

@@ -73,7 +73,7 @@ function gapsOf(name: string): string[] {
   const foresight = { afterFailure: undefined, afterStandby: undefined, home: undefined };
   const foreseen = (e: Explanation) =>
     all.length < 10 && e === all.at(-1)
-      ? foresee(e, status, status.now)
+      ? foresee(e, made, status.now)
       : { explanation: e, foresight };
   return all
     .flatMap((e) => [

@@ -23,7 +23,7 @@ function viewOf(text: string, name: string): WhyView {
   const explanations = explain(plan, name);
   const main = mainExplanation(explanations);
   if (main === undefined) throw new Error(`no ${name}`);
-  const view = whyView(foresee(main, plan.status, NOW), {
+  const view = whyView(foresee(main, plan, NOW), {
     status: plan.status,
     explanations,
     history: [],

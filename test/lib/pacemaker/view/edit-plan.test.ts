@@ -9,7 +9,12 @@ import {
   interruptionText,
 } from "../../../../lib/pacemaker/render/edit-plan.ts";
 import { resultJson } from "../../../../lib/pacemaker/render/result-json.ts";
-import { type EditPlan, planEdit } from "../../../../lib/pacemaker/view/edit-plan.ts";
+import { schedule } from "../../../../lib/pacemaker/scheduler/schedule.ts";
+import {
+  changePlanner,
+  type EditPlan,
+  planEdit,
+} from "../../../../lib/pacemaker/view/edit-plan.ts";
 import { cluster } from "../scheduler/notation.ts";
 
 const NOW = 1_700_000_000;
@@ -38,6 +43,20 @@ function timed(doc: CibDoc, durations: Readonly<Record<string, number>>): CibDoc
 }
 
 describe("changes", () => {
+  test.each([
+    ["at rest", ""],
+    ["about to stop db", "location no db -inf: one\nlocation never db -inf: two"],
+  ])("are the same with the present schedule of a cluster that is %s", (_, more) => {
+    const lines = [RUNNING, STABLE, WEB, DB, more];
+    const live = cluster(lines.join("\n"));
+    const { root } = cluster([...lines, "location away web inf: two"].join("\n"));
+    const present = schedule(live, NOW);
+    expect(present.graph.synapses.length === 0).toBe(more === "");
+    expect(changePlanner(live, NOW, undefined, present)(root)).toEqual(
+      changePlanner(live, NOW)(root),
+    );
+  });
+
   test("the summary counts the instances that have a line each", () => {
     const edited = cluster(`nodes one two\n${WEB}\n${DB}\nclone dbs db`);
     const lines = editPlanText(planned(cluster("nodes one two"), edited)).split("\n");

@@ -11,8 +11,9 @@ import { historyOf } from "../history/short-entries.ts";
 
 function viewOf(text: string, meta = ""): WhyView {
   const status = statusOf(`nodes a b; primitive web Dummy ${meta}; run web b; ${text}`);
-  const explanations = explain(scheduleStatus(status, { traceCauses: true }), "web");
-  return whyView(foresee(explanations[0]!, status, status.now), {
+  const plan = scheduleStatus(status, { traceCauses: true });
+  const explanations = explain(plan, "web");
+  return whyView(foresee(explanations[0]!, plan, status.now), {
     status,
     explanations,
     history: [],

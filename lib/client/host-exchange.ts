@@ -70,7 +70,7 @@ export async function isRingEncrypted(ipc: IpcTransport): Promise<boolean> {
 }
 
 /**
- * Sends a question to other hosts and returns the answers that arrive in time.
+ * Sends a question to other hosts and returns the answers that arrive in time. A node that is known to have no manager is not waited for.
  * @param to names of the nodes to ask; all except this host by default
  * @param restMs how long the others can take after the first answer, so that nobody waits long for a host that hangs
  * @throws CrmError if the ring is not encrypted or an earlier question of this process does not end, IpcError if corosync is not running
@@ -90,6 +90,13 @@ export async function askHosts(
   return await inTurn(session, () => exchange(session, question, to, timeoutMs, restMs));
 }
 
+/** Returns the names that the nodelist gives to node ids. Without a nodelist, there are none. */
+async function listedNames(ipc: IpcTransport): Promise<ReadonlyMap<number, string>> {
+  const cmap = await connectCmap(ipc);
+  const listed = await cmap.listedNodes().finally(() => cmap.close());
+  return new Map([...listed].map(([id, { name, address }]) => [id, name ?? address]));
+}
+
 async function exchange(
   session: Session,
   question: HostQuestion,
@@ -97,6 +104,7 @@ async function exchange(
   timeoutMs: number,
   restMs: number,
 ): Promise<readonly HostAnswer[]> {
+  const names = to === undefined ? new Map<number, string>() : await listedNames(session.ipc);
   const cpg = await connectCpg(session.ipc);
   const id = `${session.hostName}-${session.pid}-${session.now()}`;
   const answers = new Map<number, HostAnswer>();
@@ -104,11 +112,12 @@ async function exchange(
   let onNews = (): void => {};
   try {
     const here = await cpg.localNodeId();
+    const asksHere = to?.some((name) => name === session.hostName || name === names.get(here));
     cpg.onEvent = (event) => {
       if (event.event === "configuration") {
         // This process is a member too, and so is this host's manager.
         const others = event.members.filter((m) => m.nodeId !== here || m.pid !== session.pid);
-        const isAsked = (nodeId: number) => to !== undefined || nodeId !== here;
+        const isAsked = (nodeId: number) => asksHere || nodeId !== here;
         hosts = new Set(others.map((m) => m.nodeId).filter(isAsked));
       }
       if (event.event === "deliver") {
@@ -130,9 +139,10 @@ async function exchange(
     await waitUntil(() => hosts !== undefined);
     const target = to === undefined ? {} : { to };
     await cpg.multicast(encodeHostMessage({ id, ...target, question }), session.sleep);
-    await waitUntil(
-      () => answers.size >= Math.min(hosts?.size ?? 0, to?.length ?? Number.POSITIVE_INFINITY),
-    );
+    const isAbsent = (name: string): boolean =>
+      names.entries().some(([id, one]) => one === name && !hosts?.has(id) && !answers.has(id));
+    const named = (): number => to?.filter((name) => !isAbsent(name)).length ?? Infinity;
+    await waitUntil(() => answers.size >= Math.min(hosts?.size ?? 0, named()));
     return [...answers.values()];
   } finally {
     cpg.close();

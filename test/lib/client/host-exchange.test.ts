@@ -266,6 +266,22 @@ test("after the first answer, a host that hangs holds nobody up for long", async
   expect(waitedMs).toBe(60);
 });
 
+test.each([
+  { to: ["gone"], answering: [] },
+  { to: ["n2", "gone"], answering: ["n2"] },
+  { to: ["n1", "gone"], answering: ["n1"] },
+])("of $to, a listed node without a manager is not waited for", async ({ to, answering }) => {
+  for (const [at, name] of ["n1", "n2", "n3", "gone"].entries()) ring.listed.set(at + 1, name);
+  const patient = { ...session(), sleep: () => new Promise<void>(() => {}) };
+  const answers = await askHosts(patient, { ask: "configuration" }, to);
+  expect(answers.map(({ node }) => node)).toEqual(answering);
+});
+
+test("a manager is waited for also if the nodelist has another name for it by now", async () => {
+  for (const [at, name] of ["n1", "renamed"].entries()) ring.listed.set(at + 1, name);
+  expect(await askHosts(session(), { ask: "configuration" }, ["n2"])).toHaveLength(1);
+});
+
 test("invalid messages are not decoded", () => {
   const bad = [
     "x",

@@ -1,4 +1,5 @@
 /** A process group and the settings of an in-memory ring, for tests of messages between hosts. */
+import type { CmapValue } from "../../../lib/wire/cmap.ts";
 import {
   decodeHostMessage,
   encodeHostMessage,
@@ -10,6 +11,9 @@ import {
   decodeCmapRequest,
   encodeCmapGet,
   encodeCmapGetError,
+  encodeCmapHandle,
+  encodeCmapIterated,
+  encodeCmapIterationEnd,
   encodeCmapStatus,
 } from "../../../lib/wire/ipc/services-cmap.ts";
 import {
@@ -41,6 +45,11 @@ export class MemoryRing {
     "totem.crypto_cipher": "aes256",
     "totem.crypto_hash": "sha256",
   };
+
+  /** The names in the nodelist, by node id. */
+  readonly listed = new Map<number, string>();
+  /** The keys that each connection has yet to get. */
+  private readonly iterations = new Map<IpcConnection, string[]>();
 
   /** Delivers an event to all members. */
   tell(event: CpgEvent): void {
@@ -95,15 +104,38 @@ export class MemoryRing {
     return { connect };
   }
 
-  private answer(service: string, nodeId: number, connection: IpcConnection, message: Uint8Array) {
-    if (service === "cmap") {
-      const request = decodeCmapRequest(message);
-      if (request?.op === "select-map") return encodeCmapStatus("select-map", CsError.ok);
-      if (request?.op !== "get") return encodeCmapGetError(CsError.ok);
-      const value = this.settings[request.key];
-      if (value === undefined) return encodeCmapGetError(CsError.notExist);
-      return encodeCmapGet({ type: "string", value }, request.bufferBytes);
+  private get cmap(): ReadonlyMap<string, CmapValue> {
+    const map = new Map<string, CmapValue>();
+    for (const [key, value] of Object.entries(this.settings))
+      map.set(key, { type: "string", value });
+    for (const [at, [id, name]] of [...this.listed].entries()) {
+      map.set(`nodelist.node.${at}.nodeid`, { type: "u32", value: id });
+      map.set(`nodelist.node.${at}.ring0_addr`, { type: "string", value: name });
     }
+    return map;
+  }
+
+  private answerCmap(connection: IpcConnection, message: Uint8Array): Uint8Array {
+    const [request, map] = [decodeCmapRequest(message), this.cmap];
+    if (request?.op === "select-map" || request?.op === "iterate-end")
+      return encodeCmapStatus(request.op, CsError.ok);
+    if (request?.op === "iterate") {
+      const keys = [...map.keys()].filter((key) => key.startsWith(request.prefix));
+      this.iterations.set(connection, keys);
+      return encodeCmapHandle("iterate", CsError.ok, 1n);
+    }
+    if (request?.op === "iterate-next") {
+      const key = this.iterations.get(connection)?.shift();
+      if (key === undefined) return encodeCmapIterationEnd(CsError.noSections);
+      return encodeCmapIterated(key, map.get(key)!);
+    }
+    if (request?.op !== "get") return encodeCmapGetError(CsError.ok);
+    const value = map.get(request.key);
+    return value ? encodeCmapGet(value, request.bufferBytes) : encodeCmapGetError(CsError.notExist);
+  }
+
+  private answer(service: string, nodeId: number, connection: IpcConnection, message: Uint8Array) {
+    if (service === "cmap") return this.answerCmap(connection, message);
     const request = decodeCpgRequest(message);
     const sender = this.members.find((m) => m.connection === connection);
     const from = { group: "g", nodeId, pid: sender?.pid ?? 0 };

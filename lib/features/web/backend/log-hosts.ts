@@ -63,12 +63,9 @@ async function searchOthers(
   if (nodes.length === 0) return new Map();
   const asked = { ask: "log-search", ...question } as const;
   const [restMs, silence] = isHurried ? [HURRIED_MS, AWAITED] : [REST_MS, "it does not answer"];
-  // A question with this host is for all. With their names, the exchange would also wait for a node that is not in the ring.
-  const to = own.hostName in question.starts ? undefined : nodes;
-  const all = await askHostsIfPossible(own, asked, to, LOG_SEARCH_MS, restMs);
-  const answers = all.answers.filter(({ node }) => nodes.includes(node));
+  const { answers, reason } = await askHostsIfPossible(own, asked, nodes, LOG_SEARCH_MS, restMs);
   const results = new Map<string, FoundOnHost | string>(
-    nodes.map((node) => [node, all.reason ?? silence]),
+    nodes.map((node) => [node, reason ?? silence]),
   );
   for (const answer of answers) results.set(answer.node, resultOf(answer));
   const names = answers.filter(({ isUnknown }) => isUnknown).map(({ node }) => node);

@@ -35,6 +35,10 @@ const PEERS_TIMEOUT_MS = 6000;
 /** One cleanup has an entry for each resource and node, which would push the events out of sight. */
 const EVENTS = ENTRY_KINDS.filter((kind) => kind !== "cleanup");
 
+/** The entries that show on which side of a split a node was. */
+const ABOUT_SPLITS = ["members", "node"] as const;
+const MOST_ABOUT_SPLITS = 5000;
+
 export interface HistoryAnswer {
   /** By time, the newest last. */
   readonly entries: readonly HistoryEntry[];
@@ -108,8 +112,21 @@ export class History {
       ),
     ];
     const stashed = await this.stashed();
-    const entries = withoutRepeats(all).slice(-limit);
+    const entries = (await this.newsIn(all, question)).slice(-limit);
     return { entries: entries.map((entry) => withoutStashed(entry, stashed)), notes };
+  }
+
+  /** Like `withoutRepeats`. Only other kinds of entries tell whether a loss of quorum was the cluster's, so they are fetched if need be. */
+  private async newsIn(
+    entries: readonly HistoryEntry[],
+    { kinds, from, to }: HistoryQuestion,
+  ): Promise<readonly HistoryEntry[]> {
+    const isWhole = ABOUT_SPLITS.every((kind) => kinds?.includes(kind));
+    const hasLoss = entries.some((entry) => entry.kind === "quorum" && !entry.isQuorate);
+    if (!hasLoss || isWhole) return withoutRepeats(entries);
+    const more = await this.find({ kinds: ABOUT_SPLITS, from, to }, MOST_ABOUT_SPLITS);
+    const asked = new Set(entries);
+    return withoutRepeats(mergeEntries([entries, more.entries])).filter((one) => asked.has(one));
   }
 
   /** Returns a version for display: without the values that were stashed later. */

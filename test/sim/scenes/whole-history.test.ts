@@ -133,6 +133,23 @@ test("a host that has noticed its cut last has the others' side of it, and no lo
   );
 });
 
+test.each([
+  { others: [6, 7], hasLost: false },
+  { others: [6], hasLost: true },
+])("a list of only the quorum, beside the nodes $others, has a loss: $hasLost", async (sides) => {
+  const stage = Stage.open(`property stonith-enabled=false\n${WEB}`);
+  stage.pass(30);
+  const since = `--since=@${Math.floor(stage.world.epochMs(stage.node("server8")) / 1000)}`;
+  if (!sides.others.includes(7)) stage.world.crash(stage.node("server7"));
+  stage.world.network.partition(new Set([8]), new Set(sides.others));
+  stage.pass(30);
+  stage.world.network.heal();
+  stage.pass(30);
+  const { out } = await run(sessionOn(stage, "server8", "server6"), `--kind=quorum ${since}`);
+  expect(out.includes("the cluster has no quorum")).toBe(sides.hasLost);
+  expect(out).not.toMatch(/was lost|joined/);
+});
+
 test("the loss of a manager that is back within one round is not dated back", () => {
   const stage = Stage.open(`property stonith-enabled=false\n${WEB}`);
   const [{ world }, sim] = [stage, stage.node("server7")];

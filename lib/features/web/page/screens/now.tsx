@@ -2,6 +2,7 @@
 import type { ResourceRow, Snapshot } from "../../now/snapshot-schema.ts";
 import "./now.css";
 import { computed, signal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
 import {
   isFound,
   isLargeBoard,
@@ -84,13 +85,18 @@ function LargeCluster({ state }: { readonly state: Snapshot }) {
     isFound(row, nodes, filter.value) && (!isOnlyUnusual.value || isWorthALook(row));
   const isSifted = filter.value.trim() !== "" || isOnlyUnusual.value;
   const selected = isSifted ? selectedRows(resources, isWanted) : undefined;
+  // News about forecasts or findings must not draw hundreds of lines again.
+  const board = useMemo(
+    () => <ClusterTable nodes={nodes} resources={resources} selected={selected} isLong />,
+    [nodes, resources, selected],
+  );
   return (
     <>
       <Needs state={state} isAcross />
       <Facts cluster={state.cluster} nodes={state.nodes} />
       <section aria-label="Board">
         <Sieve rows={resources} />
-        <ClusterTable nodes={nodes} resources={resources} selected={selected} isLong />
+        {board}
         {selected?.length === 0 && <p class="note">No resource matches.</p>}
       </section>
       <Legend />
@@ -122,10 +128,10 @@ function SmallCluster({ state }: { readonly state: Snapshot }) {
   );
 }
 
-const shown = computed(() => {
-  const state = snapshot.value;
-  return state && { ...state, resources: withWholeServices(state.resources) };
-});
+/** These keep their identity while they stay the same. */
+const parts = computed(() => snapshot.value?.resources);
+const boardRows = computed(() => withWholeServices(parts.value ?? []));
+const shown = computed(() => snapshot.value && { ...snapshot.value, resources: boardRows.value });
 
 export function Now() {
   const state = shown.value;

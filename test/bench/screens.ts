@@ -14,6 +14,9 @@ import { useOf } from "./pages.ts";
 const SERVICES = 100;
 const LIMIT_MS = 120_000;
 
+/** The first screen has this before its forecasts. */
+const BOARD = /^s99$/;
+
 /** By path, a text from each answer of the server that the screen needs. */
 const SCREENS: Readonly<Record<string, readonly RegExp[]>> = {
   "/": [/^Failover$/],
@@ -69,10 +72,8 @@ export const PARTS: Readonly<Record<string, Input>> = {
  */
 function drawn(sources: readonly string[]): Promise<void> {
   const isShown = (source: string): boolean => {
-    const [pattern, texts] = [
-      RegExp(source),
-      document.createTreeWalker(document, NodeFilter.SHOW_TEXT),
-    ];
+    const pattern = RegExp(source);
+    const texts = document.createTreeWalker(document, NodeFilter.SHOW_TEXT);
     for (let text = texts.nextNode(); text !== null; text = texts.nextNode())
       if (pattern.test(text.nodeValue ?? "") && text.parentElement?.checkVisibility()) return true;
     return false;
@@ -98,19 +99,21 @@ async function visit(lab: Lab, page: Page, address: string, path: string): Promi
   await tools.send("Performance.enable", { timeDomain: "threadTicks" });
   const [before, begun] = [await server(), performance.now()];
   await page.goto(address + path);
-  const texts = JSON.stringify(SCREENS[path]?.map(({ source }) => source));
-  const question = { expression: `(${drawn})(${texts})`, awaitPromise: true };
-  const seen = await inTime(tools.send("Runtime.evaluate", question), LIMIT_MS);
-  if (seen === undefined || seen.exceptionDetails)
-    throw new Error(`${path} does not show ${texts}`);
-  const ms = performance.now() - begun;
+  const timeOf = async (wanted: readonly RegExp[] = []): Promise<string> => {
+    const texts = JSON.stringify(wanted.map(({ source }) => source));
+    const question = { expression: `(${drawn})(${texts})`, awaitPromise: true };
+    const seen = await inTime(tools.send("Runtime.evaluate", question), LIMIT_MS);
+    if (seen === undefined || seen.exceptionDetails)
+      throw new Error(`${path} does not show ${texts}`);
+    return `${(performance.now() - begun).toFixed(0)} ms`;
+  };
+  const board = path === "/" ? ` (the board: ${await timeOf([BOARD])})` : "";
+  const whole = await timeOf(SCREENS[path]);
   const { metrics } = await tools.send("Performance.getMetrics");
   await tools.detach();
   const browser = metrics.find(({ name }) => name === "TaskDuration")?.value ?? Number.NaN;
   const used = `server ${((await server()) - before).toFixed(2)} s, browser ${browser.toFixed(2)} s`;
-  console.log(
-    `${path}: ${ms.toFixed(0)} ms at load ${loadavg()[0]?.toFixed(1)}; processor: ${used}`,
-  );
+  console.log(`${path}: ${whole}${board} at load ${loadavg()[0]?.toFixed(1)}; processor: ${used}`);
 }
 
 async function measure(lab: Lab, browser: Browser): Promise<void> {

@@ -60,11 +60,12 @@ export function alwaysQuorate(status: ClusterStatus): LossFacts {
   };
 }
 
+/** @param all the answers, if they have been computed already */
 export function judgedSurvival(
   status: ClusterStatus,
   facts: LossFacts | undefined,
+  all = survivalOf(status, facts),
 ): readonly JudgedSurvival[] {
-  const all = survivalOf(status, facts);
   if (all.every(({ answer }) => answer !== "no")) return all;
   const survey = new ConfigSurvey(bareFacts(status), undefined);
   return all.map((one) => {

@@ -132,6 +132,22 @@ export function survivalOf(
   status: ClusterStatus,
   facts: LossFacts | undefined,
 ): readonly Survival[] {
+  return worstSurvivals(survivalsByNode(status, facts));
+}
+
+/** Returns the worst answer for each service. */
+export function worstSurvivals(all: Iterable<Survival>): readonly Survival[] {
+  const rank = ({ answer }: Survival): number => WORST_FIRST.indexOf(answer);
+  return [...Map.groupBy(all, ({ service }) => service).values()].map(
+    (same) => same.toSorted((a, b) => rank(a) - rank(b))[0]!,
+  );
+}
+
+/** Yields an answer for each node of each service. One step simulates the loss of one node at most. */
+export function* survivalsByNode(
+  status: ClusterStatus,
+  facts: LossFacts | undefined,
+): Generator<Survival> {
   const services = [...allServices(status)].map(([service, all]) => {
     const parts = all.filter((part) => !isWatcher(part) && !isStoppedOnPurpose(status, part));
     return { service, parts, hosts: hostsOf(parts) };
@@ -153,12 +169,9 @@ export function survivalOf(
     if (obstacles.length > 0) return { answer: "no", obstacles };
     return unknown("not-computed", "only the quorum is computed for a cluster of this size");
   };
-  return services.flatMap(({ service, parts, hosts }) =>
-    hosts
-      .map((node) => ({ service, node: node.name, ...answerFor(service, parts, node) }))
-      .toSorted((a, b) => WORST_FIRST.indexOf(a.answer) - WORST_FIRST.indexOf(b.answer))
-      .slice(0, 1),
-  );
+  for (const { service, parts, hosts } of services)
+    for (const node of hosts)
+      yield { service, node: node.name, ...answerFor(service, parts, node) };
 }
 
 /** Returns when time alone can change the answers, in epoch seconds; undefined if it cannot. */

@@ -52,6 +52,9 @@ export const routeDocumentation: Readonly<Record<RouteName, RouteDocumentation>>
     summary:
       "The same as a stream of events: first `state`, then `change` with the parts that are new, and `time` every two seconds",
     type: "text/event-stream",
+    query: {
+      hurry: "1: do not wait for the forecasts of a large cluster, which follow as a change",
+    },
   },
   session: {
     summary: "Who is logged in",

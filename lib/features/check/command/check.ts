@@ -52,7 +52,7 @@ import { IpcError } from "../../../wire/ipc/transport.ts";
 import { refusedReplicaFindings } from "../standby/replicas.ts";
 import { readConfiguration, readText } from "./configuration-file.ts";
 import { askSbd } from "./sbd-health.ts";
-import { changesOf, isForCib, triedFindings } from "./tried.ts";
+import { changesOf, isForCib, type TrialEffort, triedFindings } from "./tried.ts";
 
 export interface CollectedFacts {
   readonly facts: Facts;
@@ -277,14 +277,14 @@ export async function withTriedAdvice(
   session: Session,
   { facts, agents, loss }: CollectedFacts,
   found: readonly CheckFinding[],
-  isThorough = true,
+  effort: TrialEffort = {},
 ): Promise<readonly CheckFinding[]> {
   if (facts.cluster === undefined) return found;
   return await triedFindings(
     {
       session,
       agents,
-      isThorough,
+      ...effort,
       facts: facts.cluster,
       factsOf: (doc) => clusterFacts(session, doc, agents),
       findingsOf: (cluster) => findings(cluster === facts.cluster ? facts : { ...facts, cluster }),

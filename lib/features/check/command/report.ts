@@ -171,7 +171,7 @@ export async function check(args: CheckArgs, caller: Session): Promise<ToolResul
   if (args.quiet && exit === Exit.ok && format === "text") return { exit, out: "" };
   // A script may run the commands in the JSON without reading their warnings.
   const isThorough = topics.length > 0 || format === "json";
-  const found = await withTriedAdvice(session, collected, open, isThorough);
+  const found = await withTriedAdvice(session, collected, open, { isThorough });
   const needsHosts = topics.length === 0 || topics.includes("ring") || topics.includes("hosts");
   const report = { findings: found, acknowledged, unchecked: uncheckedOf(collected, args) };
   if (format === "json") {

@@ -106,13 +106,18 @@ export async function withBestRemedy<Finding extends CheckFinding>(
   return { ...finding, remedies, withheld };
 }
 
+export interface TrialEffort {
+  /** Whether the advice of notices is tried in a large configuration too; by default, it is. */
+  readonly isThorough?: boolean;
+  /** Is awaited before each long calculation, so that a server can do more urgent work. */
+  readonly pause?: () => Promise<void>;
+}
+
 /** A configuration, and how to look at a changed copy of it. */
-export interface Bench {
+export interface Bench extends TrialEffort {
   readonly session: Session;
   readonly agents: AgentPort;
   readonly facts: ClusterFacts;
-  /** Whether the advice of notices is tried in a large configuration too; by default, it is. */
-  readonly isThorough?: boolean;
   factsOf(doc: CibDoc): Promise<ClusterFacts>;
   findingsOf(facts: ClusterFacts): readonly CheckFinding[];
   /** Returns findings of a kind that `findingsOf` leaves out, because they need a forecast. */
@@ -159,7 +164,8 @@ class Trier {
     this.mostAttempts = Math.ceil(OBJECTS_READ / size);
   }
 
-  private examine(facts: ClusterFacts): Examination {
+  private async examine(facts: ClusterFacts): Promise<Examination> {
+    await this.bench.pause?.();
     return {
       findings: this.bench.findingsOf(facts),
       plan: servicePlan(scheduleStatus(facts.status, {})),
@@ -170,13 +176,14 @@ class Trier {
     wanted: readonly CheckFinding[],
     changes: readonly RemedyCommand[],
   ): Promise<AttemptResult> {
+    await this.bench.pause?.();
     const copy = await changedCopy(this.bench, cibDoc(this.bench.facts.root), changes);
     if (typeof copy === "string") return { objection: copy };
-    this.before ??= this.examine(this.bench.facts);
+    this.before ??= await this.examine(this.bench.facts);
     const facts = await this.bench.factsOf(copy);
     const costly = this.bench.costlyFindingsOf?.(wanted[0]!.id, facts) ?? [];
     if (remains(wanted, costly)) return { objection: NO_HELP };
-    const after = this.examine(facts);
+    const after = await this.examine(facts);
     const dangers = [
       fencingBy(this.before.plan, after.plan),
       interruptionBy(this.before.plan, after.plan),

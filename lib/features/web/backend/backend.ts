@@ -19,6 +19,7 @@ import { AnswerMasking } from "./masking.ts";
 import { answerMetrics } from "./metrics.ts";
 import { Monitor } from "./monitor.ts";
 import { answerCheck, answerNodes } from "./nodes.ts";
+import { OpenRequests } from "./open-requests.ts";
 import { answerPlan } from "./plan.ts";
 import { answerReport } from "./report.ts";
 import { withConnections } from "./request-connections.ts";
@@ -82,6 +83,7 @@ export class WebBackend {
   private readonly send: (message: FromBackend, masked?: Masked) => Promise<void>;
   private readonly live: LiveState;
   private readonly monitor: Monitor;
+  private readonly requests: OpenRequests;
 
   /** @param session of a user who can act for others: root or hacluster */
   constructor(session: Session, send: (message: FromBackend) => void, root = ownTasks) {
@@ -98,16 +100,22 @@ export class WebBackend {
       return turn;
     };
     this.monitor = new Monitor(session);
+    this.requests = new OpenRequests(session);
     this.live = new LiveState(
       session,
       (user) => this.sessions.of({ ...user, canChange: false }),
       (news) => void this.send(news),
       this.monitor.ring,
+      this.requests,
     );
   }
 
   /** Answers a request. Expected errors are answers too. */
-  async receive(request: WebRequest): Promise<void> {
+  receive(request: WebRequest): Promise<void> {
+    return this.requests.during(() => this.answer(request));
+  }
+
+  private async answer(request: WebRequest): Promise<void> {
     const { id, body, query, names } = request;
     const { result, hasStandIns } = await this.resultOf(request);
     const message = { id, ...result };

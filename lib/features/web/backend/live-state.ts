@@ -8,11 +8,13 @@ import { sameXml } from "../../../base/xml/diff.ts";
 import type { XmlElement } from "../../../base/xml/node.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { ManagerError } from "../../../client/pacemaker.ts";
+import { listObjects } from "../../../crm/objects.ts";
 import { fencingsNow, unseenNodes } from "../../../diagnosis/command/absent-nodes.ts";
-import { survivalJson } from "../../../diagnosis/command/live-survival.ts";
+import { type JudgedSurvival, survivalJson } from "../../../diagnosis/command/live-survival.ts";
 import { pastFinding } from "../../../diagnosis/command/past-findings.ts";
 import { startTrouble } from "../../../diagnosis/command/start-trouble.ts";
 import { survivalFindings } from "../../../diagnosis/command/survival-findings.ts";
+import type { MissingNode } from "../../../diagnosis/findings/absence/sighting.ts";
 import { byAcknowledgement } from "../../../diagnosis/findings/acknowledged.ts";
 import { type CheckFinding, roleOf } from "../../../diagnosis/findings/finding.ts";
 import type { StartTrouble } from "../../../diagnosis/findings/not-running.ts";
@@ -45,6 +47,7 @@ import { AbsenceWatcher } from "./absence-watcher.ts";
 import { EvidenceWatcher } from "./evidence-watcher.ts";
 import { HiddenPart, withoutStatus } from "./hidden-part.ts";
 import { LiveCheck } from "./live-check.ts";
+import { OpenRequests, type Pause } from "./open-requests.ts";
 import { RecentHistory } from "./recent-history.ts";
 import type { RingWatcher } from "./ring-facts.ts";
 import { SurvivalWatcher } from "./survival-watcher.ts";
@@ -58,7 +61,12 @@ const REFRESH_MS = 10_000;
 const RENEW_MS = 600_000;
 /** So long can a page take to connect. */
 const GRACE_MS = 30_000;
+/** With more objects in the configuration, the forecasts take long enough for people to notice. */
+const MANY_OBJECTS = 100;
+/** For so long in all, the forecasts for a hurried first state let requests go first. News and signs of life wait meanwhile. */
+const PATIENCE_MS = 1000;
 
+const NOT_FORESEEN = "The failovers are being worked out.";
 const PARTLY_CHECKED = "You can see only a part of the configuration, and nothing else is checked.";
 
 /** A state, and who gets its changes. */
@@ -66,6 +74,8 @@ export interface LiveSnapshot {
   readonly audience: string;
   readonly snapshot: Snapshot;
 }
+
+const isLarge = ({ root }: CibDoc): boolean => listObjects(root).length > MANY_OBJECTS;
 
 /** Returns the status of a CIB of any schema. */
 function statusOf(doc: CibDoc, now: Instant): ClusterStatus {
@@ -100,6 +110,17 @@ interface Watchers {
   readonly own: Session;
   readonly ring: RingWatcher;
   readonly whole: WholeCheck;
+  readonly requests: OpenRequests;
+}
+
+/** How a state is computed. */
+interface Pace {
+  /** Nothing has just changed, so there is time for predictions. */
+  readonly hasTime?: boolean;
+  /** A large cluster gets no forecasts. */
+  readonly isHurried?: boolean;
+  /** Lets requests in while the forecasts are computed. */
+  readonly pause?: Pause;
 }
 
 /** Follows the cluster for one audience. */
@@ -118,7 +139,13 @@ class Follower {
   private readonly absent: AbsenceWatcher | undefined;
   private readonly evidence: EvidenceWatcher | undefined;
   readonly survival: SurvivalWatcher | undefined;
+  private readonly requests: OpenRequests;
   private first: Promise<Snapshot> | undefined;
+  /** Whether the last state is a hurried one. */
+  private lacksForecasts = false;
+  /** Ends when the forecasts have followed such a state. */
+  private completion: Promise<unknown> | undefined;
+  private isCompletionAwaited = false;
   /** What the pages show. */
   private shown: Snapshot | undefined;
   /** The last state that the manager told, and when. */
@@ -144,10 +171,11 @@ class Follower {
     name: string,
     send: (news: WebNews) => void,
     sight: Sight,
-    { own, ring, whole }: Watchers,
+    { own, ring, whole, requests }: Watchers,
   ) {
     this.session = session;
     this.own = own;
+    this.requests = requests;
     this.sight = sight;
     const seesAll = sight !== "limited";
     this.ring = seesAll ? ring : undefined;
@@ -171,18 +199,22 @@ class Follower {
     return `${this.name} ${this.epoch}`;
   }
 
-  async current(): Promise<Snapshot> {
+  async current(isHurried: boolean): Promise<LiveSnapshot> {
     this.visitedAt = this.session.now();
     this.isRenewing = false;
     this.isLeft = false;
-    this.first ??= this.begin();
-    try {
-      const first = await this.first;
-      return this.shown ?? first;
-    } catch (error) {
+    this.first ??= this.begin(isHurried);
+    const first = await this.first.catch((error: unknown) => {
       this.first = undefined;
       throw error;
+    });
+    // If the access rules change during the wait, this user must not get the news for those who have passed the new ones.
+    const { audience } = this;
+    if (!isHurried && this.completion !== undefined) {
+      this.isCompletionAwaited = true;
+      await this.completion;
     }
+    return { snapshot: this.shown ?? first, audience };
   }
 
   unheard(audience: string): void {
@@ -190,11 +222,11 @@ class Follower {
       this.isLeft = true;
   }
 
-  private async begin(): Promise<Snapshot> {
+  private async begin(isHurried: boolean): Promise<Snapshot> {
     // Other access rules can apply since somebody looked last, so streams that are still open get nothing more.
     this.epoch += 1;
     const cib = await openMonitoredCib(this.session, undefined, true);
-    const first = await this.read(cib, false).catch((error: unknown) => {
+    const first = await this.read(cib, { isHurried }).catch((error: unknown) => {
       cib.close();
       throw error;
     });
@@ -218,6 +250,12 @@ class Follower {
   }
 
   private async follow(cib: MonitoredCib): Promise<void> {
+    if (this.lacksForecasts) {
+      this.completion = this.complete(cib).finally(() => {
+        this.completion = undefined;
+      });
+      await this.completion;
+    }
     let isSettled = false;
     while (this.isWatched()) {
       const isChanged = await cib.changed(HEARTBEAT_MS);
@@ -225,9 +263,22 @@ class Follower {
       const isDue = isOld || this.whole?.hasNewsFor(this.checked);
       // Entries of the history can be a little later than the change that they are about.
       if (isChanged || isDue || !isSettled)
-        isSettled = !(await this.update(cib, !isChanged)) && !isChanged;
-      this.tell("time", { at: this.session.clusterTime() * 1000 });
+        isSettled = !(await this.update(cib, { hasTime: !isChanged })) && !isChanged;
+      this.tellTime();
     }
+  }
+
+  /** Tells the pages the forecasts that their first state lacks. */
+  private async complete(cib: MonitoredCib): Promise<void> {
+    this.isCompletionAwaited = false;
+    const pause = this.requests.pauses(PATIENCE_MS, () => this.isCompletionAwaited);
+    await pause();
+    await this.update(cib, { pause });
+    this.tellTime();
+  }
+
+  private tellTime(): void {
+    this.tell("time", { at: this.session.clusterTime() * 1000 });
   }
 
   /** Returns whether anybody looks. */
@@ -240,14 +291,11 @@ class Follower {
     return !this.isLeft && age <= RENEW_MS + GRACE_MS;
   }
 
-  /**
-   * Tells the pages what is new. Returns whether something can be new again in a moment.
-   * @param hasTime whether nothing has just changed, so that there is time for predictions
-   */
-  private async update(cib: MonitoredCib, hasTime: boolean): Promise<boolean> {
+  /** Tells the pages what is new. Returns whether something can be new again in a moment. */
+  private async update(cib: MonitoredCib, pace: Pace): Promise<boolean> {
     const before = this.shown;
     const rules = this.root;
-    const after = await this.read(cib, hasTime);
+    const after = await this.read(cib, pace);
     this.shown = after;
     if (!haveSameRules(rules, this.root)) {
       // Some may no longer see this. All pages connect again, and whoever does not gets nothing more.
@@ -260,9 +308,12 @@ class Follower {
     return change !== undefined || after.cluster.trouble !== undefined;
   }
 
-  private async read(cib: MonitoredCib, hasTime: boolean): Promise<Snapshot> {
+  private async read(cib: MonitoredCib, pace: Pace): Promise<Snapshot> {
     const { session } = this;
+    const { hasTime = false, isHurried = false } = pace;
     const doc = await cib.read();
+    this.lacksForecasts =
+      isHurried && this.survival !== undefined && doc !== undefined && isLarge(doc);
     this.readAt = session.now();
     const source = session.hostName;
     if (doc === undefined) {
@@ -283,7 +334,7 @@ class Follower {
     const isThorough = hasTime || this.shown === undefined;
     const absences =
       (await this.absent?.current(status, ring, isThorough)) ?? unseenNodes(status, "denied");
-    const answers = (await this.survival?.current(status, hasTime, absences)) ?? [];
+    const answers = await this.forecasts(status, absences, pace);
     const survivals = answers.map((one) => ({ id: one.service, ...survivalJson(one) }));
     const { past = [], count: votes } = this.survival?.facts ?? {};
     this.checked = this.whole?.last;
@@ -301,7 +352,7 @@ class Follower {
       status,
       entries,
       findings: hidden?.confirmed(findings) ?? findings,
-      unchecked: this.whole ? uncheckedText(status, this.checked, session.now()) : PARTLY_CHECKED,
+      unchecked: this.unchecked(status),
       source,
       at,
       ...(ring === undefined ? {} : { links: linkSummary(ring.nodes) }),
@@ -322,8 +373,27 @@ class Follower {
     const all = { ...present, concerns, outlooks, survivals };
     const snapshot = status.cib.status === undefined ? withoutStatus(all) : all;
     this.known = { snapshot, at };
-    this.whole?.renew(status);
+    if (!this.lacksForecasts) this.whole?.renew(status);
     return snapshot;
+  }
+
+  private async forecasts(
+    status: ClusterStatus,
+    absences: readonly MissingNode[],
+    { hasTime, pause }: Pace,
+  ): Promise<readonly JudgedSurvival[]> {
+    const { survival } = this;
+    if (!this.lacksForecasts)
+      return (await survival?.current(status, hasTime, absences, pause)) ?? [];
+    await survival?.learn(status, absences);
+    return [];
+  }
+
+  /** Returns why a state cannot say that all is well; undefined if it can. */
+  private unchecked(status: ClusterStatus): string | undefined {
+    if (this.whole === undefined) return PARTLY_CHECKED;
+    if (this.lacksForecasts) return NOT_FORESEEN;
+    return uncheckedText(status, this.checked, this.session.now());
   }
 
   private async startTrouble(): Promise<StartTrouble | undefined> {
@@ -376,20 +446,23 @@ export class LiveState {
     sessionOf: (user: User) => Session,
     send: (news: WebNews) => void,
     ring: RingWatcher,
+    requests = new OpenRequests(session),
   ) {
     this.sessionOf = sessionOf;
     this.send = send;
-    this.watchers = { own: session, ring, whole: new WholeCheck(session) };
+    this.watchers = { own: session, ring, requests, whole: new WholeCheck(session, requests) };
     this.everything = new Follower(session, "everything", send, "administrator", this.watchers);
     this.readers = new Follower(session, "readers", send, "reader", this.watchers);
   }
 
-  /** Returns the present state as a user can see it. From now on, changes are told to the audience. */
-  async current(user: User | undefined): Promise<LiveSnapshot> {
-    const whole = await this.everything.current();
+  /**
+   * Returns the present state as a user can see it. From now on, changes are told to the audience.
+   * @param isHurried whether the forecasts of a large cluster can follow as a change
+   */
+  async current(user: User | undefined, isHurried = false): Promise<LiveSnapshot> {
+    const whole = await this.everything.current(isHurried);
     const own = this.followerOf(user);
-    const snapshot = own === this.everything ? whole : await own.current();
-    return { snapshot, audience: own.audience };
+    return own === this.everything ? whole : await own.current(isHurried);
   }
 
   /**
@@ -406,7 +479,7 @@ export class LiveState {
     const answers = facts.cluster && survival?.answersFor(facts.cluster.status, loss);
     const { open } = byAcknowledgement(facts.cluster?.root, allFindings(collected, false, answers));
     return session === this.watchers.own
-      ? this.watchers.whole.advised(session, collected, open, true)
+      ? this.watchers.whole.advised(session, collected, open)
       : withTriedAdvice(session, collected, open);
   }
 

@@ -1,4 +1,5 @@
 /** The state that the page shows at a glance: once, or with everything that changes afterwards. */
+import { numberIn } from "./query.ts";
 import type { RouteHandler } from "./route-handler.ts";
 
 export const answerState: RouteHandler = async ({ live, request }) => {
@@ -7,6 +8,6 @@ export const answerState: RouteHandler = async ({ live, request }) => {
 };
 
 export const answerEvents: RouteHandler = async ({ live, request }) => {
-  const { snapshot, audience } = await live.current(request.user);
+  const { snapshot, audience } = await live.current(request.user, numberIn(request, "hurry") === 1);
   return { status: 200, body: JSON.stringify(snapshot), audience };
 };

@@ -19,7 +19,8 @@ import {
   collectFacts,
   withTriedAdvice,
 } from "../../check/command/check.ts";
-import { sparesNotices } from "../../check/command/tried.ts";
+import { sparesNotices, type TrialEffort } from "../../check/command/tried.ts";
+import type { OpenRequests } from "./open-requests.ts";
 import { withConnections } from "./request-connections.ts";
 import { TriedAdvice } from "./tried-advice.ts";
 
@@ -27,6 +28,8 @@ import { TriedAdvice } from "./tried-advice.ts";
 const RENEW_MS = 30_000;
 /** A check keeps this thread busy, so the state that has started it is sent first. */
 const HEAD_START_MS = 250;
+/** For so long in all, a check lets requests go first. */
+const PATIENCE_MS = 3000;
 /** An older result is from a page that was open earlier, or its successor hangs. */
 const OUTDATED_MS = 3 * RENEW_MS;
 
@@ -69,8 +72,13 @@ export class WholeCheck {
   private running: Promise<void> | undefined;
   private readonly tried = new TriedAdvice();
   private readonly changes = new RelevantChanges();
+  /** How many requests wait for advice, which they get only after that of a running check. */
+  private waiting = 0;
 
-  constructor(private readonly session: Session) {}
+  constructor(
+    private readonly session: Session,
+    private readonly requests: OpenRequests,
+  ) {}
 
   /** Starts a check if one is due. */
   renew(status: ClusterStatus): void {
@@ -103,28 +111,44 @@ export class WholeCheck {
     session: Session,
     collected: CollectedFacts,
     findings: readonly CheckFinding[],
-    isThorough: boolean,
+  ): Promise<readonly CheckFinding[]> {
+    this.waiting += 1;
+    try {
+      return await this.attempted(session, collected, findings, {});
+    } finally {
+      this.waiting -= 1;
+    }
+  }
+
+  private async attempted(
+    session: Session,
+    collected: CollectedFacts,
+    findings: readonly CheckFinding[],
+    effort: TrialEffort,
   ): Promise<readonly CheckFinding[]> {
     const root = collected.facts.cluster?.root;
     if (root === undefined) return findings;
-    const state = `${this.changes.see(root)} ${sparesNotices(root, isThorough)}`;
+    const state = `${this.changes.see(root)} ${sparesNotices(root, effort.isThorough)}`;
     return await this.tried.of(state, findings, (fresh) =>
-      withTriedAdvice(session, collected, fresh, isThorough),
+      withTriedAdvice(session, collected, fresh, effort),
     );
   }
 
   private async check(session: Session, asked: string): Promise<Omit<WholeResult, "at">> {
     const wanted = { file: undefined, version: VERSION, isUnattended: true };
+    const pause = this.requests.pauses(PATIENCE_MS, () => this.waiting > 0);
+    await pause();
     const collected = await collectFacts(session, wanted);
     const { facts, loss, unchecked } = collected;
     if (facts.cluster === undefined)
       return { state: asked, findings: [], error: "the cluster manager does not answer" };
+    await pause();
     const { root, status, quorumDevice, votes } = facts.cluster;
     const seen = { ...facts, votes, loops: facts.fencingLoops };
     const ofStatus = new Set(stateFindings(status, quorumDevice, seen).map(({ id }) => id));
     const others = allFindings({ facts, loss }, false, []).filter(({ id }) => !ofStatus.has(id));
     const { open } = byAcknowledgement(root, others);
-    const findings = await this.advised(session, collected, open, false);
+    const findings = await this.attempted(session, collected, open, { isThorough: false, pause });
     return { state: checkedState(status), findings, unchecked };
   }
 }

@@ -70,11 +70,11 @@ async function onRefusal(): Promise<void> {
   setTimeout(connect, RETRY_MS);
 }
 
-/** Connects. The first message is the whole state, so nothing is missed. */
+/** Connects. The first message is the whole state, so nothing is missed. The forecasts of a large cluster can follow as a change. */
 export function connect(): void {
   disconnect();
   openedAt = Date.now();
-  source = new EventSource("/api/events");
+  source = new EventSource("/api/events?hurry=1");
   const on = (event: string, take: (data: string) => void) =>
     source?.addEventListener(event, ({ data }: MessageEvent<string>) => {
       receivedAt.value = Date.now();

@@ -14,6 +14,7 @@ import {
   uncheckedText,
 } from "../../../../../lib/features/web/backend/whole-check.ts";
 import type { WebNews } from "../../../../../lib/features/web/messages.ts";
+import { withChange } from "../../../../../lib/features/web/snapshot.ts";
 import { statusIn } from "../../../../../lib/host/status-in.ts";
 import { cluster } from "../../../pacemaker/scheduler/notation.ts";
 import { MemoryHost } from "../../../support/memory-session.ts";
@@ -21,6 +22,8 @@ import { votesFor } from "../votes.ts";
 
 const CIB = "/tmp/cib.xml";
 const MINUTE_MS = 60_000;
+const RUNNING = ["set stonith-enabled=false", "run R a"];
+const MANY = Array.from({ length: 100 }, (_, at) => `primitive R${at} lsb:x`);
 
 const person = (name: string) => ({ name, groups: [] });
 
@@ -114,6 +117,45 @@ test("the cluster is left alone soon after the last page was closed, but not whi
   expect(await host.pass(2000)).toContain("time");
 });
 
+test("a hurried first state of a large cluster lacks the forecasts, and they follow", async () => {
+  const host = new SlowHost(...RUNNING, ...MANY);
+  const { snapshot } = await host.live.current(undefined, true);
+  expect(snapshot.survivals).toEqual([]);
+  while (!host.news.some(({ event }) => event === "change")) await host.pass(0);
+  const later = withChange(snapshot, JSON.parse(host.news[0].data));
+  expect(later.survivals.map(({ id }) => id)).toEqual(["R"]);
+  const patient = await new SlowHost(...RUNNING, ...MANY).live.current(undefined);
+  expect(later.survivals).toEqual(patient.snapshot.survivals);
+});
+
+test("without its forecasts, a state does not say that all is well", async () => {
+  const services = Array.from(
+    { length: 100 },
+    (_, at) =>
+      `primitive R${at} ocf:pacemaker:Dummy op monitor interval=10s timeout=20s\nrun R${at} a`,
+  );
+  const fencing = ["set stonith-enabled=true", "primitive F stonith:fence_x", "run F b"];
+  const host = new SlowHost();
+  host.files.set(CIB, writeXml(cluster(["nodes a b", ...services, ...fencing].join("\n")).root));
+  expect((await host.live.current(undefined, true)).snapshot.cluster).toMatchObject({
+    headline: "All services run.",
+    detail: "The failovers are being worked out.",
+  });
+});
+
+test("who is not in a hurry gets the forecasts, also after somebody who is", async () => {
+  const host = new SlowHost(...RUNNING, ...MANY);
+  await host.live.current(undefined, true);
+  const asked = host.live.current(undefined);
+  await host.pass(0);
+  expect((await asked).snapshot.survivals).toHaveLength(1);
+});
+
+test("a small cluster has its forecasts even in a hurry", async () => {
+  const { snapshot } = await new SlowHost(...RUNNING).live.current(undefined, true);
+  expect(snapshot.survivals).toHaveLength(1);
+});
+
 test("a check that is old, or has not reached a host, does not vouch for the hosts", () => {
   const status = statusIn(new MemoryHost().session("web"), cluster("nodes a b"));
   const result = { state: checkedState(status), findings: [], at: 0 };
@@ -158,8 +200,7 @@ test.each([
 );
 
 test("a check takes forecasts and tried advice from an earlier one only while the CIB is the same", async () => {
-  const running = ["set stonith-enabled=false", "run R a"];
-  const host = new SlowHost(...running);
+  const host = new SlowHost(...RUNNING);
   const check = async () => {
     await host.live.current(undefined);
     const collected = await collectFacts(host.own, { file: undefined, version: "1" });
@@ -170,7 +211,7 @@ test("a check takes forecasts and tried advice from an earlier one only while th
   const first = await check();
   expect(first.length).toBeGreaterThan(0);
   expect((await check()).filter((one) => !first.includes(one))).toEqual([]);
-  host.configure(...running, "state b standby");
+  host.configure(...RUNNING, "state b standby");
   const later = await check();
   expect(later.map(({ id }) => id)).toContain("no-takeover");
   expect(later.filter((one) => first.includes(one))).toEqual([]);

@@ -6,7 +6,7 @@ export type Pause = () => Promise<void>;
 
 const POLL_MS = 5;
 /** A request that is open for longer waits for the cluster, and needs no processor. */
-const BUSY_MS = 1000;
+const BUSY_MS = 5000;
 
 export class OpenRequests {
   private readonly open = new Set<{ readonly at: number }>();

@@ -26,7 +26,7 @@ async function pausedMs({ answerMs = Infinity, patienceMs = 9000, isAwaited = fa
 
 test.each([
   ["until the request is answered", { answerMs: 200 }, 200],
-  ["only a second for a request that waits for the cluster", {}, 1000],
+  ["only some seconds for a request that waits for the cluster", {}, 5000],
   ["no longer than its patience, in all its pauses", { patienceMs: 100, count: 3 }, 100],
   ["not at all if a request waits for it", { isAwaited: true }, 0],
 ])("work pauses %s", async (_, given, ms) => {

@@ -22,6 +22,9 @@ export const unreachedInstance = (historyId: string, mayBePromoted: boolean): st
 const isFree = ({ managed, removed, active }: MutableResource): boolean =>
   managed && !removed && active.length === 0;
 
+const awaitsRestart = (instance: MutableResource): boolean =>
+  leavesOf(instance).some((one) => one.managed && one.failed && one.nextRole !== Role.stopped);
+
 /** Such an instance counts against the limits of its clone: it starts nowhere else, and nothing is promoted in its place. */
 function reserveInstances(reader: StatusReader): void {
   for (const word of reader.options.texts.get(OUT_OF_REACH)?.split(" ") ?? []) {
@@ -29,11 +32,14 @@ function reserveInstances(reader: StatusReader): void {
     const leaf = reader.findResource(id) ?? reader.findResource(`${withoutInstance(id)}:0`);
     const clone = leaf && rootOf(leaf);
     if (leaf === undefined || clone?.clone === undefined) continue;
-    const instance = clone.children.findLast((one) =>
-      clone.unique ? leavesOf(one).includes(leaf) : isFree(one),
-    );
+    const instance = clone.unique
+      ? clone.children.findLast((one) => leavesOf(one).includes(leaf))
+      : (clone.children.findLast(isFree) ?? clone.children.findLast(awaitsRestart));
     if (instance?.active.length === 0)
       for (const one of [instance, ...leavesOf(instance)]) one.managed = false;
+    // It may have been moved by hand. Once it is stopped here, it is free.
+    else if (instance !== undefined && awaitsRestart(instance))
+      for (const one of leavesOf(instance)) one.nextRole = Role.stopped;
     const { promotedOutOfReach = 0 } = clone.clone;
     if (word !== id) clone.clone = { ...clone.clone, promotedOutOfReach: promotedOutOfReach + 1 };
   }

@@ -460,6 +460,37 @@ test.each([
   expect(stage.status("server7")).toContain("db may be running on server8");
 });
 
+test.each([
+  ["false", FENCING],
+  ["false", NO_FENCING],
+  ["true", FENCING],
+])("it also blocks an instance of a clone, with globally-unique=%s", (unique, fencing) => {
+  const clone = `clone one db meta clone-max=1 globally-unique=${unique}`;
+  const stage = Stage.open(`${fencing}\n${db()}\n${clone}\nlocation home one 50: server7`);
+  const { agents } = stage.world;
+  const id = [...agents.running.keys()].find((one) => one.startsWith("db"));
+  step(stage, ON);
+  stage.event(() => agents.die(stage.world.now, 7, id));
+  agents.startByHand(8, id);
+  hang(stage, "server8", 600_000);
+  stage.world.crash(stage.node("server6"));
+  stage.pass(90);
+  OFF(stage);
+  stage.pass(60);
+  expect(agents.nodesOf(id)).toEqual([8]);
+});
+
+test("a service that such a node blocks can still be stopped", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  stage.event(() => hang(stage, "server8", 600_000));
+  stage.pass(90);
+  for (const change of [ON, OFF, () => stage.configure(db("meta target-role=Stopped"))]) {
+    change(stage);
+    stage.pass(10);
+  }
+  expect(stage.hostsOf("db")).toBe("");
+});
+
 test("that service stays blocked if the other nodes restart one after the other", () => {
   const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
   step(stage, ON);
@@ -492,8 +523,10 @@ test("a maintenance costs no quorum while that needs the vote of a node without 
 test.each([
   "location nowhere db resource-discovery=never -inf: server8",
   "location only db resource-discovery=exclusive 100: server7",
+  "location rule db resource-discovery=never rule 0: not_defined pingd and #uname eq server8",
   "property enable-startup-probes=false",
-])("a node without a manager blocks nothing that it would not have probed: %s", (line) => {
+  "location witness db -inf: server8",
+])("a node without a manager blocks nothing that is not expected there: %s", (line) => {
   const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
   step(stage, () => stage.configure(line));
   step(stage, ON);

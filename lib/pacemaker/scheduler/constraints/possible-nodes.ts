@@ -108,17 +108,16 @@ const concerning = (
 ): readonly Location[] =>
   (all.get(rootOf(resource).id) ?? []).filter(({ rsc }) => concerns(rsc, resource));
 
-/** Returns false if the configuration says for good that a resource is not looked for on a node. */
+/** Returns whether a resource is looked for on a node, whatever the conditions that can change. */
 export function isProbedOn(status: ClusterStatus, resource: ResourceState, node: string): boolean {
   if (!status.options.startupProbes) return false;
   const { certain, possible } = constraintsOf(status);
   const names = ({ nodes }: Location): boolean => nodes.some((one) => one.node.name === node);
   const having = (all: typeof certain, mode: Discovery): readonly Location[] =>
     concerning(all, resource).filter(({ discovery }) => discovery === mode);
-  const exclusive = having(possible, Discovery.exclusive);
-  return exclusive.length > 0
-    ? exclusive.some(names)
-    : !having(certain, Discovery.never).some(names);
+  return having(possible, Discovery.exclusive).length > 0
+    ? having(certain, Discovery.exclusive).some(names)
+    : !having(possible, Discovery.never).some(names);
 }
 
 /** Returns whether the locations of a resource, or those of its group or clone, keep it off a node for good. */

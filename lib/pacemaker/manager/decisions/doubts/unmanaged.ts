@@ -10,12 +10,13 @@ import { childById } from "../../../../base/xml/by-id.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { sectionOf } from "../../../cib/document.ts";
 import { mentions } from "../../../cib/meta.ts";
-import { isProbedOn } from "../../../scheduler/constraints/possible-nodes.ts";
+import { isProbedOn, mayEverRunOn } from "../../../scheduler/constraints/possible-nodes.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
 import { blockableIn } from "../../../status/left-alone.ts";
 import { isProbe } from "../../../status/results.ts";
+import { isStoppedOnPurpose } from "../../../status/services.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../../status/tree.ts";
 import { allHistories } from "../../../status/unreached.ts";
@@ -222,7 +223,12 @@ export class Unmanaged {
     const isAsked = ({ node, resource }: Doubt): boolean => {
       const { configured } = this;
       const primitive = configured && servicesIn(configured).get(resource);
-      return primitive !== undefined && isProbedOn(configured!.status, primitive, node.uname);
+      if (configured === undefined || primitive === undefined) return false;
+      const { status } = configured;
+      // A block would also hold up a stop, and the failover between the nodes beside a witness.
+      const mayBeMoved =
+        !isStoppedOnPurpose(status, primitive) && mayEverRunOn(status, primitive, node.uname);
+      return mayBeMoved && isProbedOn(status, primitive, node.uname);
     };
     return this.doubts(true)
       .filter((doubt) => doubt.node.id === nodeId && isAsked(doubt))

@@ -12,7 +12,6 @@ setDefaultTimeout(120_000);
 const FLAWS = {
   "is slow": "limit rate over 50 kbytes/second burst 100 kbytes",
   "loses large packets": "meta length > 1000",
-  // With half of the packets lost, a ring with an original fails now and then (docs/reference/known-bugs.md).
   "loses a fifth": "numgen random mod 100 < 20",
 };
 /** The lowest node is the ring's representative. */
@@ -20,6 +19,7 @@ const RINGS = [
   [["ours", "ours", "original"], 3],
   [["original", "ours", "ours"], 2],
   [["ours", "original", "original"], 3],
+  [["original", "original", "ours"], 2],
 ] as const;
 const TIMERS = { new: newClusterTimerLines().join("\n"), old: "" };
 const WATCH_MS = 30_000;

@@ -15,9 +15,14 @@ export const MAY_STOP = "#quorate-may-stop";
 /** An option in the scheduler's input: a word from `unreachedInstance` for each instance of a clone that may be running out of reach. */
 export const OUT_OF_REACH = "quorate-out-of-reach";
 const PROMOTED = "=Promoted";
+const MOVED = "=Moved";
 
-export const unreachedInstance = (historyId: string, mayBePromoted: boolean): string =>
-  mayBePromoted ? `${historyId}${PROMOTED}` : historyId;
+/** @param mayBeMoved somebody may have taken it there by hand, from a node on which it then fails */
+export const unreachedInstance = (
+  historyId: string,
+  mayBePromoted: boolean,
+  mayBeMoved: boolean,
+): string => `${historyId}${mayBePromoted ? PROMOTED : ""}${mayBeMoved ? MOVED : ""}`;
 
 const isFree = ({ managed, removed, active }: MutableResource): boolean =>
   managed && !removed && active.length === 0;
@@ -28,7 +33,7 @@ const awaitsRestart = (instance: MutableResource): boolean =>
 /** Such an instance counts against the limits of its clone: it starts nowhere else, and nothing is promoted in its place. */
 function reserveInstances(reader: StatusReader): void {
   for (const word of reader.options.texts.get(OUT_OF_REACH)?.split(" ") ?? []) {
-    const id = word.replace(PROMOTED, "");
+    const id = word.replace(PROMOTED, "").replace(MOVED, "");
     const leaf = reader.findResource(id) ?? reader.findResource(`${withoutInstance(id)}:0`);
     const clone = leaf && rootOf(leaf);
     if (leaf === undefined || clone?.clone === undefined) continue;
@@ -37,11 +42,12 @@ function reserveInstances(reader: StatusReader): void {
       : (clone.children.findLast(isFree) ?? clone.children.findLast(awaitsRestart));
     if (instance?.active.length === 0)
       for (const one of [instance, ...leavesOf(instance)]) one.managed = false;
-    // It may have been moved by hand. Once it is stopped here, it is free.
-    else if (instance !== undefined && awaitsRestart(instance))
+    // Once it is stopped here, it is free.
+    else if (word.includes(MOVED) && instance !== undefined && awaitsRestart(instance))
       for (const one of leavesOf(instance)) one.nextRole = Role.stopped;
     const { promotedOutOfReach = 0 } = clone.clone;
-    if (word !== id) clone.clone = { ...clone.clone, promotedOutOfReach: promotedOutOfReach + 1 };
+    if (word.includes(PROMOTED))
+      clone.clone = { ...clone.clone, promotedOutOfReach: promotedOutOfReach + 1 };
   }
 }
 

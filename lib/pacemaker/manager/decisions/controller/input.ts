@@ -262,7 +262,9 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
     cloneOf(doubt, settings) ? "instances" : "whole",
   );
-  const words = unreachedInstances(copy, instances, settings).join(" ");
+  const isUnproven = ({ node, resource }: Doubt): boolean =>
+    standings.some((one) => one.id === node.id && claimedOn(one).unproven?.includes(resource));
+  const words = unreachedInstances(copy, instances, settings, isUnproven).join(" ");
   if (words !== "")
     copy = cibDoc(withOptions(copy.root, { [OUT_OF_REACH]: words }, "quorate-doubts"));
   const leftAlone = holdsFor(copy, held);

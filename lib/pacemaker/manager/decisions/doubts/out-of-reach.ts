@@ -151,6 +151,7 @@ export function unreachedInstances(
   doc: CibDoc,
   doubts: readonly Doubt[],
   settings: Settings,
+  isUnproven: (doubt: Doubt) => boolean,
 ): readonly string[] {
   // The members of a cloned group are one instance.
   const instances = Map.groupBy(doubts, (doubt) => {
@@ -162,7 +163,7 @@ export function unreachedInstances(
     return history === undefined || mayBePromoted(history);
   };
   return [...instances.values()].map((own) =>
-    unreachedInstance(own[0]!.resource, own.some(mayLead)),
+    unreachedInstance(own[0]!.resource, own.some(mayLead), own.some(isUnproven)),
   );
 }
 

@@ -90,10 +90,13 @@ export async function askHosts(
   return await inTurn(session, () => exchange(session, question, to, timeoutMs, restMs));
 }
 
-/** Returns the names that the nodelist gives to node ids. Without a nodelist, there are none. */
+/** Returns the names that the nodelist gives to node ids, if it can be read. They only shorten a wait, so no question fails for them. */
 async function listedNames(ipc: IpcTransport): Promise<ReadonlyMap<number, string>> {
   const cmap = await connectCmap(ipc);
-  const listed = await cmap.listedNodes().finally(() => cmap.close());
+  const listed = await cmap
+    .listedNodes()
+    .catch(() => [])
+    .finally(() => cmap.close());
   return new Map([...listed].map(([id, { name, address }]) => [id, name ?? address]));
 }
 

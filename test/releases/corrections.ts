@@ -380,31 +380,6 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: "A service that has a unit needs no address, so its last one can be removed.",
   },
   {
-    file: "lib/features/join/command/removal.test.ts",
-    tests: [
-      "the checks come before any change, and --force accepts all but a second copy",
-      "the file is replaced only when the node has stopped its services, and then the CIB forgets it",
-      "no file is replaced: db would stay active",
-      "no file is replaced: server8 has not stopped",
-      "no file is replaced: taken back: server7 does not answer",
-    ],
-    reason:
-      "Their stand-in for corosync cannot list the nodelist, which the release's corosync can. A question to hosts reads it, so as not to wait for an absent node.",
-  },
-  {
-    file: "lib/features/service/command/second-day.test.ts",
-    tests: [
-      "service set echoes neither a password nor an escape sequence",
-      "set keeps what was changed by hand, and what it does not name runs on",
-      "service set www --everywhere --dry-run changes nothing, and exits with 0",
-      "set converts a service of 0.3.0",
-      "a stopped service stays stopped when its units are to run everywhere",
-      "an operator who may switch only the group can restart it",
-    ],
-    reason:
-      "Their stand-in for corosync cannot list the nodelist, which the release's corosync can. A question to hosts reads it, so as not to wait for an absent node.",
-  },
-  {
     file: "lib/features/web/why.test.ts",
     tests: [
       "after a failover, the first sentence says where it has failed",

@@ -16,7 +16,6 @@ import { withNeeded } from "../../../status/dependencies.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
 import { blockableIn } from "../../../status/left-alone.ts";
 import { isProbe } from "../../../status/results.ts";
-import { isStoppedOnPurpose } from "../../../status/services.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../../status/tree.ts";
 import { allHistories } from "../../../status/unreached.ts";
@@ -225,10 +224,10 @@ export class Unmanaged {
       const primitive = configured && servicesIn(configured).get(resource);
       if (configured === undefined || primitive === undefined) return false;
       const { status } = configured;
-      // A block would also hold up a stop, and the failover between the nodes beside a witness.
-      const mayBeMoved =
-        !isStoppedOnPurpose(status, primitive) && mayEverRunOn(status, primitive, node.uname);
-      return mayBeMoved && isProbedOn(status, primitive, node.uname);
+      // Otherwise a witness would hold up the failover between the other nodes.
+      return (
+        mayEverRunOn(status, primitive, node.uname) && isProbedOn(status, primitive, node.uname)
+      );
     };
     return this.doubts(true)
       .filter((doubt) => doubt.node.id === nodeId && isAsked(doubt))

@@ -63,7 +63,7 @@ const RENEW_MS = 600_000;
 const GRACE_MS = 30_000;
 /** With more objects in the configuration, the forecasts take long enough for people to notice. */
 const MANY_OBJECTS = 100;
-/** For so long in all, the forecasts for a hurried first state let requests go first. News and signs of life wait meanwhile. */
+/** The total time for which the forecasts after a hurried first state give way to requests. The pages get no updates meanwhile. */
 const PATIENCE_MS = 1000;
 
 const NOT_FORESEEN = "The failovers are being worked out.";
@@ -456,7 +456,7 @@ export class LiveState {
   }
 
   /**
-   * Returns the present state as a user can see it. From now on, changes are told to the audience.
+   * Returns the present state as a user can see it. From now on, changes are sent to the audience.
    * @param isHurried whether the forecasts of a large cluster can follow as a change
    */
   async current(user: User | undefined, isHurried = false): Promise<LiveSnapshot> {

@@ -28,7 +28,7 @@ import { TriedAdvice } from "./tried-advice.ts";
 const RENEW_MS = 30_000;
 /** A check keeps this thread busy, so the state that has started it is sent first. */
 const HEAD_START_MS = 250;
-/** For so long in all, a check lets requests go first. */
+/** The total time for which a check gives way to requests. */
 const PATIENCE_MS = 3000;
 /** An older result is from a page that was open earlier, or its successor hangs. */
 const OUTDATED_MS = 3 * RENEW_MS;

@@ -1,4 +1,4 @@
-/** Work that nobody waits for lets requests go first, but not for ever. */
+/** Work that nobody waits for gives way to requests, but only for a limited time. */
 import { expect, test } from "bun:test";
 import { writeXml } from "../../../../../lib/base/xml/write.ts";
 import { OpenRequests } from "../../../../../lib/features/web/backend/open-requests.ts";

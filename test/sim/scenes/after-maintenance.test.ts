@@ -480,7 +480,7 @@ test.each([
   expect(agents.nodesOf(id)).toEqual([8]);
 });
 
-test.failing("A node without a manager blocks services that nobody has moved in a maintenance", () => {
+test("a node without a manager does not block a service that a probe finds in its place", () => {
   const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
   stage.event(() => hang(stage, "server8", 600_000));
   stage.pass(90);
@@ -490,6 +490,81 @@ test.failing("A node without a manager blocks services that nobody has moved in 
   }
   expect(stage.hostsOf("db")).toBe("");
 });
+
+test.each([
+  ["without fencing", NO_FENCING, []],
+  ["after the other managers have restarted", NO_FENCING, ["server6", "server7"]],
+  ["while quorum needs the vote of that node", FENCING, []],
+])("such a service is recovered %s", (_, fencing, restarted) => {
+  const stage = Stage.open(`${fencing}\n${db()}\n${HOME}`);
+  const { world } = stage;
+  step(stage, ON);
+  stage.event(() => hang(stage, "server8", 6_000_000));
+  if (fencing === FENCING) world.crash(stage.node("server6"));
+  stage.pass(90);
+  step(stage, OFF);
+  for (const name of restarted) {
+    world.killManager(stage.node(name));
+    stage.pass(60);
+  }
+  world.agents.die(world.now, 7, "db");
+  stage.pass(20);
+  expect(stage.hostsOf("db")).toBe("server7");
+  expect(world.power.calls.map(({ target }) => target)).not.toContain("server8");
+});
+
+test("it moves beside a witness without a manager", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}\nlocation witness db -inf: server8`);
+  step(stage, ON);
+  stage.event(() => hang(stage, "server8", 6_000_000));
+  stage.pass(90);
+  step(stage, OFF);
+  step(stage, configuring("location away db -inf: server7"));
+  expect(stage.hostsOf("db")).toBe("server6");
+});
+
+test("what a probe has found does not count after the next maintenance", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  stage.event(() => hang(stage, "server8", 6_000_000));
+  stage.pass(90);
+  for (const change of [ON, OFF, ON, () => moveByHand(stage, 7, 8), OFF]) step(stage, change);
+  stage.pass(60);
+  expect(stage.hostsOf("db")).toBe("server8");
+});
+
+test("a node is probed for a service that was found elsewhere, when its manager is back", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}`);
+  step(stage, ON);
+  stage.event(() => hang(stage, "server8", 150_000));
+  stage.pass(90);
+  const actions = actionsOn(stage);
+  step(stage, OFF);
+  expect(actions.splice(0).sort()).toEqual(["probe 6", "probe 7"]);
+  stage.pass(150);
+  expect(actions).toEqual(["probe 8"]);
+});
+
+test.each([
+  [true, [8]],
+  [false, [6]],
+])(
+  "if a primary was moved by hand to a node without a manager (%p), only %p leads",
+  (isMoved, leading) => {
+    const stage = Stage.open(LED.replace(DEVICE, NO_FENCING));
+    const { agents } = stage.world;
+    step(stage, ON);
+    if (isMoved) {
+      agents.die(stage.world.now, 7, "p1");
+      agents.startByHand(8, "p1", true);
+    }
+    stage.event(() => hang(stage, "server8", 6_000_000));
+    stage.pass(90);
+    step(stage, OFF);
+    step(stage, configuring("location away led -inf: server7"));
+    stage.pass(30);
+    expect(agents.promotedOn("p1")).toEqual(leading);
+  },
+);
 
 test("a blocked resource is not stopped beneath one that needs it", () => {
   const app = "primitive app ocf:pacemaker:Dummy\norder first Mandatory: db app";
@@ -503,7 +578,7 @@ test("a blocked resource is not stopped beneath one that needs it", () => {
   expect(stage.hostsOf("db") === "").toBe(stage.hostsOf("app") === "");
 });
 
-test.failing("A service that was started by hand on a banned node can be started again", () => {
+test("a node without a manager blocks a service that is banned from it, but was moved there", () => {
   const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}\nlocation witness db -inf: server8`);
   step(stage, ON);
   step(stage, () => moveByHand(stage, 7, 8));

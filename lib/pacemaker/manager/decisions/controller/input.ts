@@ -51,9 +51,9 @@ import {
   type ClaimedOn,
   cloneOf,
   failedProbes,
+  mayBeMovedTo,
   outOfReach,
   statelessOn,
-  unprovenOn,
   unreachedInstances,
 } from "../doubts/out-of-reach.ts";
 import { type HiddenCopy, keptCopies, withoutCopies } from "./kept-copies.ts";
@@ -250,7 +250,7 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
     ...outOfReach(copy, unfenced, claimedOn, settings, isFencing),
     ...standings.flatMap((node) =>
       facts.deferred?.includes(node)
-        ? unprovenOn(node, claimedOn(node), settings)
+        ? mayBeMovedTo(node, claimedOn(node), settings)
         : statelessOn(copy, node, claimedOn(node), settings),
     ),
     ...(freezes && mode !== "alone" ? failedProbes(copy) : []),

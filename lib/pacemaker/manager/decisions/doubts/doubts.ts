@@ -96,7 +96,15 @@ export class Doubts {
     );
     this.migrations = new Migrations(context, standings, this.claims, trigger);
     this.deleted = new DeletedResources(context, membership, this.claims);
-    this.unmanaged = new Unmanaged(context, membership, this.claims);
+    this.unmanaged = new Unmanaged(context, membership, this.claims, trigger);
+  }
+
+  /** The nodes on the ring that may run something, and cannot be asked. */
+  private get withoutManager(): readonly NodeStanding[] {
+    const { ringMembers } = this.membership;
+    return this.standings.all.filter(
+      ({ mayRun, nodeId = -1 }) => mayRun && ringMembers.includes(nodeId),
+    );
   }
 
   /** A node carries out an instruction. */
@@ -116,6 +124,8 @@ export class Doubts {
   answered(result: Result, node: NodeName): void {
     this.claims.answered(node, result);
     if (foundActive(result)) this.unmanaged.found(result.resource, node);
+    if (result.operation === "monitor" && result.intervalMs === 0)
+      this.unmanaged.probed(result.resource, node, this.withoutManager);
     if (this.migrations.ended(node.uname, result)) this.trigger("Migration abandoned");
   }
 
@@ -248,7 +258,7 @@ export class Doubts {
     });
     // The rest of a migration tells where its resource is, and a probe would break it off.
     const unconfirmed = this.unmanaged
-      .doubts(mustStop)
+      .doubts(mustStop, this.withoutManager)
       .filter(({ resource, node }) => !this.migrations.isOpenAt(resource, node.uname));
     return [
       ...this.lostHistories(),

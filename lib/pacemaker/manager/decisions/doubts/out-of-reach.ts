@@ -35,7 +35,7 @@ const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
 export interface ClaimedOn {
   /** What may be running there although its history lacks it. */
   readonly unlisted: readonly string[];
-  /** What somebody may have started there by hand, although its history shows it as stopped. */
+  /** What somebody may have started or promoted there by hand, although its history does not show that. */
   readonly unproven?: readonly string[];
   /** What it does not stop by itself. */
   readonly kept: readonly string[];
@@ -127,7 +127,7 @@ export function outOfReach(
 }
 
 /** Returns what may have been started by hand on an idle node whose fencing is put off. */
-export function unprovenOn(
+export function mayBeMovedTo(
   node: NodeStanding,
   { unproven = [] }: ClaimedOn,
   settings: Settings,
@@ -158,9 +158,9 @@ export function unreachedInstances(
     const { id, unique } = cloneOf(doubt, settings)!;
     return `${id} ${unique ? doubt.resource.split(":")[1] : doubt.node.id}`;
   });
-  const mayLead = ({ node, resource }: Doubt): boolean => {
-    const history = historyIn(nodeState(doc, node.id), resource);
-    return history === undefined || mayBePromoted(history);
+  const mayLead = (doubt: Doubt): boolean => {
+    const history = historyIn(nodeState(doc, doubt.node.id), doubt.resource);
+    return history === undefined || mayBePromoted(history) || isUnproven(doubt);
   };
   return [...instances.values()].map((own) =>
     unreachedInstance(own[0]!.resource, own.some(mayLead), own.some(isUnproven)),
@@ -176,7 +176,7 @@ export function statelessOn(
 ): readonly Doubt[] {
   if (!settings.options.hasStateless) return [];
   if (node.isIdle)
-    return unprovenOn(node, claimed, settings).filter(({ resource }) =>
+    return mayBeMovedTo(node, claimed, settings).filter(({ resource }) =>
       settings.isStateless(resource),
     );
   return (node.mayRun || node.mayGoOn ? mayRunOn(node.id, doc, settings, claimed) : claimed.kept)

@@ -6,14 +6,13 @@
  */
 import { Exit } from "../../../../base/exit.ts";
 import { memoized } from "../../../../base/memoized.ts";
-import { childById } from "../../../../base/xml/by-id.ts";
-import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
+import { idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { sectionOf } from "../../../cib/document.ts";
 import { mentions } from "../../../cib/meta.ts";
-import { isProbedOn, mayEverRunOn } from "../../../scheduler/constraints/possible-nodes.ts";
+import { isProbedOn } from "../../../scheduler/constraints/possible-nodes.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
-import { OpStatus, parseOperation } from "../../../status/history.ts";
+import { parseOperation } from "../../../status/history.ts";
 import { blockableIn } from "../../../status/left-alone.ts";
 import { isProbe } from "../../../status/results.ts";
 import type { ResourceState } from "../../../status/state.ts";
@@ -36,6 +35,13 @@ import {
   switchesIn,
 } from "../../values/status-section.ts";
 import type { Doubt } from "./doubt.ts";
+import {
+  allowedCopies,
+  allowedPrimaries,
+  hasOpenFailure,
+  isComplete,
+  isRunning,
+} from "./running-copies.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
@@ -48,27 +54,13 @@ const servicesIn = memoized(({ status }: Configured): ReadonlyMap<string, Resour
   return new Map(services.map((one) => [one.unique ? one.id : one.config.id, one]));
 });
 
-/** Returns whether a history shows the resource as active, and no operation is about to change that. */
-function isRunning(history: XmlElement | undefined): history is XmlElement {
-  const last = history && lastEntry(history);
-  const hasResult = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
-  return hasResult && !isKnownDown(history!);
-}
-
-/** Returns whether no operation has followed the last failure. A probe that has found the resource is none. */
-function hasOpenFailure(history: XmlElement): boolean {
-  const entry = childById(history, `${idOf(history)}_last_failure_0`);
-  if (entry === undefined) return false;
-  const failure = parseOperation(entry);
-  const isFind = isProbe(failure) && [Exit.ok, Exit.promoted].some((rc) => rc === failure.rc);
-  return !isFind && failure.callId >= parseOperation(lastEntry(history)!).callId;
-}
-
 const blockable = memoized(({ status }: Configured) => blockableIn(status));
 
 export class Unmanaged {
   /** By CIB id, the histories that are older than the end of a maintenance. */
   private readonly outdated = new Map<string, Set<string>>();
+  /** By resource, the CIB ids of the nodes that were probed because it may have been moved to a node without a manager. */
+  private readonly foundOn = new Map<string, Set<string>>();
   /** The nodes in maintenance. */
   private nodes: readonly NodeName[] = [];
   /** The settings from which those follow. */
@@ -78,6 +70,7 @@ export class Unmanaged {
     private readonly context: Context,
     private readonly membership: Membership,
     private readonly claims: Claims,
+    private readonly trigger: (reason: string) => void,
   ) {}
 
   /** Notes what is unmanaged now. The CIB and the time can change that. */
@@ -121,7 +114,10 @@ export class Unmanaged {
   private add(nodeId: string, ids: Iterable<string>): void {
     const own = this.outdated.get(nodeId) ?? new Set();
     this.outdated.set(nodeId, own);
-    for (const id of ids) own.add(id);
+    for (const id of ids) {
+      own.add(id);
+      this.foundOn.delete(id);
+    }
   }
 
   /** A resource has been out of the cluster's hands for another reason than a setting. */
@@ -182,11 +178,15 @@ export class Unmanaged {
       for (const [id, resources] of membership.statementOf(nodeId)!.unconfirmed ?? [])
         this.add(id, resources);
     this.read = [];
+    this.foundOn.clear();
     this.update();
   }
 
-  /** @param mustStop what is known to run stops anyway, and must not wait for a probe */
-  doubts(mustStop: boolean): readonly Doubt[] {
+  /**
+   * @param mustStop what is known to run stops anyway, and must not wait for a probe
+   * @param unasked the nodes on the ring that have no manager
+   */
+  doubts(mustStop: boolean, unasked: readonly NodeName[]): readonly Doubt[] {
     this.update();
     const { doc } = this.context;
     let needed: ReadonlySet<string> | undefined;
@@ -194,7 +194,7 @@ export class Unmanaged {
       needed ??= this.neededByStopped();
       return needed.has(withoutInstance(id));
     };
-    return nodeStates(doc).flatMap((state) => {
+    const ofHistories = nodeStates(doc).flatMap((state) => {
       const node = nameIn(state);
       const keepsHistory = this.keepsHistory(node);
       return [...(this.outdated.get(node.id) ?? [])].flatMap((resource): readonly Doubt[] => {
@@ -215,23 +215,67 @@ export class Unmanaged {
         return isReliedOn && keepsHistory ? [doubt] : [];
       });
     });
+    const blocked = new Set(mustStop ? [] : unasked.flatMap(({ id }) => this.unprovenOn(id)));
+    const toFind = [...blocked].flatMap((resource) =>
+      (this.toFindOn(resource) ?? [])
+        .filter((node) => this.keepsHistory(node))
+        .map((node): Doubt => ({ cause: "was-unmanaged", node, resource })),
+    );
+    return [...ofHistories, ...toFind];
   }
 
-  /** Returns the resources that a node's history shows as stopped, but that have to be probed there before they start anywhere. */
+  /** Returns the resources that somebody may have started or promoted on a node, and that have to be probed there first. */
   unprovenOn(nodeId: string): readonly string[] {
-    const isAsked = ({ node, resource }: Doubt): boolean => {
-      const { configured } = this;
-      const primitive = configured && servicesIn(configured).get(resource);
-      if (configured === undefined || primitive === undefined) return false;
-      const { status } = configured;
-      // Otherwise a witness would hold up the failover between the other nodes.
+    this.update();
+    const state = nodeState(this.context.doc, nodeId);
+    const outdated = [...(this.outdated.get(nodeId) ?? [])];
+    const configured = outdated.length > 0 && this.configured;
+    if (state === undefined || !configured) return [];
+    const node = nameIn(state);
+    return outdated.filter((resource) => {
+      const [history, primitive] = [
+        historyIn(state, resource),
+        servicesIn(configured).get(resource),
+      ];
+      if (history === undefined || primitive === undefined) return false;
       return (
-        mayEverRunOn(status, primitive, node.uname) && isProbedOn(status, primitive, node.uname)
+        (isKnownDown(history) || topOf(primitive).promotable) &&
+        this.isManagedOn(resource, node) &&
+        isProbedOn(configured.status, primitive, node.uname)
       );
-    };
-    return this.doubts(true)
-      .filter((doubt) => doubt.node.id === nodeId && isAsked(doubt))
-      .map(({ resource }) => resource);
+    });
+  }
+
+  /**
+   * Returns the nodes on which a probe has yet to find a resource, to show that nobody has moved it to a node without a manager;
+   * undefined if a copy is missing.
+   */
+  private toFindOn(resource: string): readonly NodeName[] | undefined {
+    const { configured } = this;
+    const primitive = configured && servicesIn(configured).get(resource);
+    const inReach = nodeStates(this.context.doc).filter((one) => this.isInReach(nameIn(one)));
+    const copies = inReach.flatMap((state) => {
+      const history = historyIn(state, resource);
+      return isRunning(history) && !hasOpenFailure(history) ? { node: nameIn(state), history } : [];
+    });
+    const histories = copies.map(({ history }) => history);
+    if (primitive === undefined || !isComplete(primitive, histories, inReach.length)) return;
+    return copies.map(({ node }) => node).filter(({ id }) => !this.foundOn.get(resource)?.has(id));
+  }
+
+  /**
+   * Takes the result of a probe, when it is in the history. If all copies are where they belong, none was moved to a node that cannot be asked.
+   * @param unasked as for `doubts`
+   */
+  probed(resource: string, node: NodeName, unasked: readonly NodeName[]): void {
+    const blocking = unasked.filter(({ id }) => this.unprovenOn(id).includes(resource));
+    // A probe that has begun in the maintenance proves nothing.
+    if (blocking.length === 0 || this.outdated.get(node.id)?.has(resource)) return;
+    this.foundOn.getOrInsert(resource, new Set()).add(node.id);
+    if (this.toFindOn(resource)?.length !== 0) return;
+    for (const { id } of blocking) this.outdated.get(id)!.delete(resource);
+    this.foundOn.delete(resource);
+    this.trigger(`${resource} has not been moved`);
   }
 
   /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */
@@ -267,8 +311,8 @@ export class Unmanaged {
   }
 
   private hasTooManyPrimaries(id: string): boolean {
-    const { clone } = topOf(this.context.settings.primitive(id)!);
-    return this.copiesOf(id).filter(mayBePromoted).length > (clone?.promotedMax ?? 1);
+    const allowed = allowedPrimaries(this.context.settings.primitive(id)!);
+    return this.copiesOf(id).filter(mayBePromoted).length > allowed;
   }
 
   /** Returns whether an instance may have another role than the plan assumes for its promotions. */
@@ -282,9 +326,9 @@ export class Unmanaged {
     const { settings } = this.context;
     const id = idOf(history);
     const primitive = settings.primitive(id)!;
-    const { clone, promotable } = topOf(primitive);
+    const { promotable } = topOf(primitive);
     const isOneTooMany =
-      this.copiesOf(id).length > (clone === undefined || primitive.unique ? 1 : clone.max) ||
+      this.copiesOf(id).length > allowedCopies(primitive) ||
       (promotable && mayBePromoted(history) && this.hasTooManyPrimaries(id));
     const { config } = primitive;
     if (!isOneTooMany || config.kind !== "primitive") return false;

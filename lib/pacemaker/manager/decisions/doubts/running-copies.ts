@@ -1,0 +1,52 @@
+/** What the histories say about the running copies of a resource, for the doubts after a maintenance. */
+import { Exit } from "../../../../base/exit.ts";
+import { childById } from "../../../../base/xml/by-id.ts";
+import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
+import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
+import { OpStatus, parseOperation } from "../../../status/history.ts";
+import { isProbe } from "../../../status/results.ts";
+import type { ResourceState } from "../../../status/state.ts";
+import { topOf } from "../../../status/tree.ts";
+
+/** Returns whether a history shows the resource as active, and no operation is about to change that. */
+export function isRunning(history: XmlElement | undefined): history is XmlElement {
+  const last = history && lastEntry(history);
+  const hasResult = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
+  return hasResult && !isKnownDown(history!);
+}
+
+/** Returns whether no operation has followed the last failure. A probe that has found the resource is none. */
+export function hasOpenFailure(history: XmlElement): boolean {
+  const entry = childById(history, `${idOf(history)}_last_failure_0`);
+  if (entry === undefined) return false;
+  const failure = parseOperation(entry);
+  const isFind = isProbe(failure) && [Exit.ok, Exit.promoted].some((rc) => rc === failure.rc);
+  return !isFind && failure.callId >= parseOperation(lastEntry(history)!).callId;
+}
+
+/** Returns on how many nodes the history with the id of this primitive may show it as running. */
+export function allowedCopies(primitive: ResourceState): number {
+  const { clone } = topOf(primitive);
+  return clone === undefined || primitive.unique ? 1 : clone.max;
+}
+
+export function allowedPrimaries(primitive: ResourceState): number {
+  return topOf(primitive).clone?.promotedMax ?? 1;
+}
+
+/**
+ * Returns whether none is missing among these copies of a resource, so that nobody has moved one elsewhere.
+ * @param nodes how many nodes could have a copy that the cluster can see
+ */
+export function isComplete(
+  primitive: ResourceState,
+  copies: readonly XmlElement[],
+  nodes: number,
+): boolean {
+  const primaries =
+    topOf(primitive).promotable && !primitive.unique ? allowedPrimaries(primitive) : 0;
+  return (
+    copies.length >= Math.min(allowedCopies(primitive), nodes) &&
+    copies.filter(mayBePromoted).length >= Math.min(primaries, nodes)
+  );
+}

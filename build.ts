@@ -94,6 +94,8 @@ export async function compileProgram({
       // A tool on a small cluster ends before machine code pays off, and one on a large cluster
       // needs it. With this factor, the first loses nothing, and the second saves a fifth.
       jitPolicy: 25,
+      // Leaves out Bun's own commands, such as its package manager. The daemons would lock them in memory.
+      trim: true,
       // Refuses code from outside the program, such as `--preload` in BUN_OPTIONS.
       execArgv: ["--disallow-code-generation-from-strings=strict"],
       // A daemon must not read .env or bunfig.toml from the folder it happens to start in.

@@ -1,15 +1,26 @@
 /** What a node does not stop when it loses quorum. Once it is lost, the scheduler no longer reads that from its history. */
+import { Exit } from "../../base/exit.ts";
 import { memoized } from "../../base/memoized.ts";
 import { asLocal, type Instant, type LocalInstant } from "../../base/time/instant.ts";
-import { attr, idOf, withAttrs, withChildren, type XmlElement } from "../../base/xml/node.ts";
-import { type CibDoc, withSection } from "../cib/document.ts";
+import {
+  attr,
+  idOf,
+  withAttrs,
+  withChild,
+  withChildren,
+  type XmlElement,
+} from "../../base/xml/node.ts";
+import { type CibDoc, sectionOf, withSection } from "../cib/document.ts";
 import { primitivesNamed } from "./dependencies.ts";
+import { OpStatus, parseOperation } from "./history.ts";
 import { contextOf } from "./nvsets.ts";
 import { defineOperation, intervalOf, operationsOf } from "./operations.ts";
+import { isProbe } from "./results.ts";
 import { Role, ticketRole } from "./roles.ts";
 import type { ClusterStatus, ResourceState } from "./state.ts";
 import { statusAt } from "./status.ts";
 import { leavesOf } from "./tree.ts";
+import { historiesOf } from "./unreached.ts";
 
 const ONLINE = { in_ccm: "true", crmd: "online", join: "member" };
 
@@ -40,9 +51,40 @@ function freezesIn(status: ClusterStatus): readonly Freeze[] {
   });
 }
 
+/** Returns whether all that a history says is that a probe has expected nothing, and has found nothing. */
+function hasFoundNothing({ children: [entry, other] }: XmlElement): boolean {
+  if (entry === undefined || other !== undefined) return false;
+  const op = parseOperation(entry);
+  return (
+    isProbe(op) &&
+    op.status === OpStatus.done &&
+    [op.rc, op.expectedRc].every((rc) => rc === Exit.notRunning)
+  );
+}
+
+/** Most histories of a large cluster are such probes, and each member has to read the status before a lost node can be fenced. */
+function withoutEmptyProbes(root: XmlElement): XmlElement {
+  const isMigration = (entry: XmlElement): boolean =>
+    attr(entry, "operation")?.startsWith("migrate_") === true;
+  const states = sectionOf(root, "status")?.children ?? [];
+  // Such a probe can show that a migration is over.
+  if (states.some((state) => historiesOf(state).some((one) => one.children.some(isMigration))))
+    return root;
+  const inList = (list: XmlElement | undefined): XmlElement | undefined =>
+    list &&
+    withChildren(
+      list,
+      list.children.filter((one) => !hasFoundNothing(one)),
+    );
+  const pruned = states.map((state) =>
+    withChild(state, "lrm", (lrm) => lrm && withChild(lrm, "lrm_resources", inList)),
+  );
+  return withSection(root, "status", (all) => all && withChildren(all, pruned));
+}
+
 /** Forecasts ask for the loss of one node after the other. While those nodes are online, that is the same CIB each time. */
 const leftAloneAt = memoized((root: XmlElement) =>
-  memoized((time: LocalInstant) => leftAloneIn(statusAt(root, time))),
+  memoized((time: LocalInstant) => leftAloneIn(statusAt(withoutEmptyProbes(root), time))),
 );
 
 /** Returns by node id the resources that are unmanaged or blocked there, as these nodes read it. */
@@ -61,7 +103,8 @@ export function leftAloneOn(
   return leftAloneAt(root)(asLocal(now));
 }
 
-function leftAloneIn(status: ClusterStatus): ReadonlyMap<string, readonly LeftAlone[]> {
+/** Returns by node id the running resources that a status shows as unmanaged or blocked. */
+export function leftAloneIn(status: ClusterStatus): ReadonlyMap<string, readonly LeftAlone[]> {
   const frozen = freezesIn(status).filter(({ ticket }) => !status.tickets.get(ticket)?.granted);
   const leftAlone = (resource: ResourceState): readonly LeftAlone[] => {
     const { managed, blocked, name, role } = resource;

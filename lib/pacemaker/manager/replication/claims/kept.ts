@@ -74,7 +74,7 @@ function aloneOn(
     ...shown.map(({ name }) => name),
   ].map(withoutInstance);
   // An action that began before its resource was unmanaged can still fail.
-  const busy = pendingEntries(doc)
+  const busy = (unmanaged.length > 0 ? pendingEntries(doc) : [])
     .filter((one) => one.node.id === node.id && attr(one.entry, "operation") !== "monitor")
     .map(({ resource }) => withoutInstance(resource));
   return {

@@ -568,14 +568,17 @@ test.each([
 
 test("a blocked resource is not stopped beneath one that needs it", () => {
   const app = "primitive app ocf:pacemaker:Dummy\norder first Mandatory: db app";
-  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}\n${app}`);
+  const away = "location away app resource-discovery=never -inf: server8";
+  const stage = Stage.open(`${NO_FENCING}\n${db()}\n${HOME}\n${app}\n${away}`);
   stage.event(() => hang(stage, "server8", 600_000));
   stage.pass(90);
-  for (const change of [ON, OFF, () => stage.configure(db("meta target-role=Stopped"))]) {
-    change(stage);
-    stage.pass(10);
-  }
-  expect(stage.hostsOf("db") === "").toBe(stage.hostsOf("app") === "");
+  step(stage, ON);
+  stage.world.agents.broken.add("7 db monitor");
+  step(stage, OFF);
+  step(stage, configuring(db("meta target-role=Stopped")));
+  stage.pass(10);
+  expect(stage.status("server6")).toContain("db may be running on server8");
+  expect(stage.hostsOf("db") !== "" || stage.hostsOf("app") === "").toBe(true);
 });
 
 test("a node without a manager blocks a service that is banned from it, but was moved there", () => {

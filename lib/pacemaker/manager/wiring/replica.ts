@@ -136,7 +136,7 @@ export class Replica {
       membership,
       (reason, cause) => this.controller.trigger(reason, INFINITE_PRIORITY, cause),
       () => this.controller.doubts.claims.managers,
-      (id) => this.controller.doubts.unmanaged.unprovenOn(id),
+      (id) => this.controller.doubts.unmanaged.unprovenOn(id).started,
     );
     this.fencer = this.newFencer();
     this.silence = new Silence(context, membership);

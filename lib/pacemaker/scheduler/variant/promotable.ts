@@ -269,6 +269,8 @@ function notePromotion(plan: Plan, instance: Rsc): void {
   });
 }
 
+const stays = ({ role, failed }: Rsc): boolean => role === Role.promoted && !failed;
+
 /** Chooses the roles of all instances once they are assigned. */
 export function chooseRoles(plan: Plan, clone: Rsc): void {
   clone.allowed.clearCounts();
@@ -279,8 +281,10 @@ export function chooseRoles(plan: Plan, clone: Rsc): void {
   for (const instance of clone.children) {
     notePromotion(plan, instance);
     let node: Node | undefined;
-    const stays = instance.role === Role.promoted && !instance.failed;
-    const unreached = stays ? 0 : (clone.clone?.promotedOutOfReach ?? 0);
+    const outOfReach = stays(instance) ? 0 : (clone.clone?.promotedOutOfReach ?? 0);
+    // The primaries that stay do not make room for those out of reach.
+    const later = outOfReach > 0 ? clone.children.slice(clone.children.indexOf(instance) + 1) : [];
+    const unreached = outOfReach + later.filter(stays).length;
     if (instance.promotionPriority >= 0 && (promoted + unreached < max || !clone.managed)) {
       node = promotionNode(clone, instance);
     }

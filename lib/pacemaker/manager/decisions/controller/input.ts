@@ -51,6 +51,7 @@ import {
   type ClaimedOn,
   cloneOf,
   failedProbes,
+  idsIn,
   mayBeMovedTo,
   outOfReach,
   statelessOn,
@@ -209,15 +210,24 @@ function withCluster(doc: CibDoc, facts: SchedulingFacts): CibDoc {
   return cibDoc(withOptions(root, overrides(facts)));
 }
 
+const BY_HAND =
+  "after a maintenance, only pacemakerd there can tell what was started or promoted by hand";
+
 /** Returns how the status shows the resources that are unmanaged because of these doubts. */
-function holdsFor(doc: CibDoc, held: readonly Doubt[]): readonly Hold[] {
+function holdsFor(
+  doc: CibDoc,
+  held: readonly Doubt[],
+  unprovenOn: (node: NodeName) => ClaimedOn["unproven"],
+): readonly Hold[] {
   return [...Map.groupBy(held, ({ cause }) => cause).values()].flatMap((own) => {
     const resources = configured(
       doc,
       own.map(({ resource }) => resource),
     );
     const nodes = [...new Set(own.map(({ node }) => node.uname))];
-    return resources.length > 0 ? { reason: treatmentOf(own[0]!).heldAs!, nodes, resources } : [];
+    const isByHand = own.some(({ node, resource }) => idsIn(unprovenOn(node)).includes(resource));
+    const hold = { reason: treatmentOf(own[0]!).heldAs!, nodes, resources };
+    return resources.length > 0 ? { ...hold, ...(isByHand && { cause: BY_HAND }) } : [];
   });
 }
 
@@ -262,12 +272,12 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   const { instances = [], whole = [] } = Object.groupBy(held, (doubt) =>
     cloneOf(doubt, settings) ? "instances" : "whole",
   );
-  const isUnproven = ({ node, resource }: Doubt): boolean =>
-    standings.some((one) => one.id === node.id && claimedOn(one).unproven?.includes(resource));
-  const words = unreachedInstances(copy, instances, settings, isUnproven).join(" ");
+  const unprovenOn = ({ id }: NodeName): ClaimedOn["unproven"] =>
+    [...claimed].find(([one]) => one.id === id)?.[1]?.unproven;
+  const words = unreachedInstances(copy, instances, settings, unprovenOn).join(" ");
   if (words !== "")
     copy = cibDoc(withOptions(copy.root, { [OUT_OF_REACH]: words }, "quorate-doubts"));
-  const leftAlone = holdsFor(copy, held);
+  const leftAlone = holdsFor(copy, held, unprovenOn);
   const keeps = mode === "must-stop" && options.takesOverUnfenced;
   const kept = keeps ? keptCopies(doc, nodesInReach(doc, facts), settings) : [];
   copy = withoutCopies(copy, kept);

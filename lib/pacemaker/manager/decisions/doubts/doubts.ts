@@ -3,6 +3,7 @@
  * any of them may be the next controller.
  */
 
+import { Exit } from "../../../../base/exit.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import type { TransitionGraph } from "../../../scheduler/graph/model.ts";
 import { lastEntry } from "../../../status/activity.ts";
@@ -13,7 +14,12 @@ import { historiesOf, isUnprobed } from "../../../status/unreached.ts";
 import type { Agent } from "../../members/activity.ts";
 import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
-import { type AgentOperation, foundActive, isProbe } from "../../members/operations/history.ts";
+import {
+  type AgentOperation,
+  effectiveRc,
+  foundActive,
+  isProbe,
+} from "../../members/operations/history.ts";
 import type { NodeStanding, Standings } from "../../members/standings/standings.ts";
 import { Claims } from "../../replication/claims/claims.ts";
 import { isDeleted } from "../../replication/claims/configured.ts";
@@ -124,8 +130,12 @@ export class Doubts {
   answered(result: Result, node: NodeName): void {
     this.claims.answered(node, result);
     if (foundActive(result)) this.unmanaged.found(result.resource, node);
-    if (result.operation === "monitor" && result.intervalMs === 0)
-      this.unmanaged.probed(result.resource, node, this.withoutManager);
+    const { resource, operation, status } = result;
+    const rc = operation === "monitor" && status === OpStatus.done && effectiveRc(result.rc);
+    if (rc === Exit.ok || rc === Exit.promoted) {
+      const copy = { resource, nodeId: node.id, isPromoted: rc === Exit.promoted };
+      this.unmanaged.monitored(copy, this.withoutManager);
+    }
     if (this.migrations.ended(node.uname, result)) this.trigger("Migration abandoned");
   }
 
@@ -169,7 +179,7 @@ export class Doubts {
     const unlisted = state === undefined ? [] : this.claims.unlisted(state);
     return {
       unlisted: unlisted.flatMap(([id, { endsWithManager }]) => (endsWithManager ? [] : id)),
-      unproven: node.mayRun ? this.unmanaged.unprovenOn(node.id) : [],
+      ...(node.mayRun && { unproven: this.unmanaged.unprovenOn(node.id) }),
       kept: keptOn(node, this.claims.on(node.id), settings),
     };
   }

@@ -20,6 +20,7 @@ import {
   nodeStates,
 } from "../../values/status-section.ts";
 import type { Doubt } from "./doubt.ts";
+import type { Unproven } from "./unmanaged.ts";
 
 /** Return codes that show whether the resource runs, or that the probe has no result yet. */
 const CLEAR_ANSWERS: ReadonlySet<number> = new Set([
@@ -36,10 +37,13 @@ export interface ClaimedOn {
   /** What may be running there although its history lacks it. */
   readonly unlisted: readonly string[];
   /** What somebody may have started or promoted there by hand, although its history does not show that. */
-  readonly unproven?: readonly string[];
+  readonly unproven?: Unproven;
   /** What it does not stop by itself. */
   readonly kept: readonly string[];
 }
+
+export const idsIn = (unproven?: Unproven): readonly string[] =>
+  unproven === undefined ? [] : [...new Set([...unproven.started, ...unproven.promoted])];
 
 /** Returns whether a failed probe is all that a node knows about a resource. */
 export function hasFailedProbe(history: XmlElement): boolean {
@@ -65,11 +69,11 @@ function mayRunOn(
   id: string,
   doc: CibDoc,
   settings: Settings,
-  { unlisted, unproven = [], kept }: ClaimedOn,
+  { unlisted, unproven, kept }: ClaimedOn,
 ): readonly string[] {
   const state = nodeState(doc, id);
   if (state && child(state, "lrm"))
-    return [...new Set([...leftRunning(state), ...unlisted, ...unproven])];
+    return [...new Set([...leftRunning(state), ...unlisted, ...idsIn(unproven)])];
   const active = allHistories(doc).filter((history) => !isKnownDown(history));
   const elsewhere = new Set(active.map((history) => withoutInstance(idOf(history))));
   // One container of a bundle may be there, even if others are known to run elsewhere.
@@ -129,10 +133,10 @@ export function outOfReach(
 /** Returns what may have been started by hand on an idle node whose fencing is put off. */
 export function mayBeMovedTo(
   node: NodeStanding,
-  { unproven = [] }: ClaimedOn,
+  { unproven }: ClaimedOn,
   settings: Settings,
 ): readonly Doubt[] {
-  return unproven
+  return idsIn(unproven)
     .filter((id) => !runsEverywhere(id, settings))
     .map((resource) => ({ cause: "out-of-reach", node, resource }));
 }
@@ -151,16 +155,20 @@ export function unreachedInstances(
   doc: CibDoc,
   doubts: readonly Doubt[],
   settings: Settings,
-  isUnproven: (doubt: Doubt) => boolean,
+  unprovenOn: (node: NodeName) => Unproven | undefined,
 ): readonly string[] {
   // The members of a cloned group are one instance.
   const instances = Map.groupBy(doubts, (doubt) => {
     const { id, unique } = cloneOf(doubt, settings)!;
     return `${id} ${unique ? doubt.resource.split(":")[1] : doubt.node.id}`;
   });
+  const isUnproven = ({ node, resource }: Doubt): boolean =>
+    unprovenOn(node)?.started.includes(resource) === true;
   const mayLead = (doubt: Doubt): boolean => {
-    const history = historyIn(nodeState(doc, doubt.node.id), doubt.resource);
-    return history === undefined || mayBePromoted(history) || isUnproven(doubt);
+    const { node, resource } = doubt;
+    if (unprovenOn(node)?.promoted.includes(resource)) return true;
+    const history = historyIn(nodeState(doc, node.id), resource);
+    return history === undefined || (!isUnproven(doubt) && mayBePromoted(history));
   };
   return [...instances.values()].map((own) =>
     unreachedInstance(own[0]!.resource, own.some(mayLead), own.some(isUnproven)),

@@ -2,7 +2,7 @@
 import { Exit } from "../../../../base/exit.ts";
 import { childById } from "../../../../base/xml/by-id.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
-import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
+import { isKnownDown, lastEntry } from "../../../status/activity.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
 import { isProbe } from "../../../status/results.ts";
 import type { ResourceState } from "../../../status/state.ts";
@@ -32,21 +32,4 @@ export function allowedCopies(primitive: ResourceState): number {
 
 export function allowedPrimaries(primitive: ResourceState): number {
   return topOf(primitive).clone?.promotedMax ?? 1;
-}
-
-/**
- * Returns whether none is missing among these copies of a resource, so that nobody has moved one elsewhere.
- * @param nodes how many nodes could have a copy that the cluster can see
- */
-export function isComplete(
-  primitive: ResourceState,
-  copies: readonly XmlElement[],
-  nodes: number,
-): boolean {
-  const primaries =
-    topOf(primitive).promotable && !primitive.unique ? allowedPrimaries(primitive) : 0;
-  return (
-    copies.length >= Math.min(allowedCopies(primitive), nodes) &&
-    copies.filter(mayBePromoted).length >= Math.min(primaries, nodes)
-  );
 }

@@ -35,13 +35,8 @@ import {
   switchesIn,
 } from "../../values/status-section.ts";
 import type { Doubt } from "./doubt.ts";
-import {
-  allowedCopies,
-  allowedPrimaries,
-  hasOpenFailure,
-  isComplete,
-  isRunning,
-} from "./running-copies.ts";
+import { FoundCopies, type FoundCopy } from "./found-copies.ts";
+import { allowedCopies, allowedPrimaries, hasOpenFailure, isRunning } from "./running-copies.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
@@ -56,11 +51,23 @@ const servicesIn = memoized(({ status }: Configured): ReadonlyMap<string, Resour
 
 const blockable = memoized(({ status }: Configured) => blockableIn(status));
 
+const AS_PRIMARY = "=Promoted";
+/** Returns the mark for the role in a history. A node that cannot be asked may lose it before that for the history itself. */
+const asPrimary = (id: string): string => `${id}${AS_PRIMARY}`;
+
+/** The ids of the histories of a node that may be wrong. */
+export interface Unproven {
+  /** They show the resource as stopped. */
+  readonly started: readonly string[];
+  readonly promoted: readonly string[];
+}
+
 export class Unmanaged {
   /** By CIB id, the histories that are older than the end of a maintenance. */
   private readonly outdated = new Map<string, Set<string>>();
-  /** By resource, the CIB ids of the nodes that were probed because it may have been moved to a node without a manager. */
-  private readonly foundOn = new Map<string, Set<string>>();
+  private readonly copies = new FoundCopies(({ resource, nodeId }) =>
+    isRunning(historyIn(nodeState(this.context.doc, nodeId), resource)),
+  );
   /** The nodes in maintenance. */
   private nodes: readonly NodeName[] = [];
   /** The settings from which those follow. */
@@ -91,7 +98,7 @@ export class Unmanaged {
     const services = servicesIn(configured);
     this.nodes = all.filter(({ uname }) => settings.isInMaintenance(uname));
     for (const ids of this.outdated.values())
-      for (const id of ids) if (!services.has(id)) ids.delete(id);
+      for (const id of ids) if (!services.has(id.replace(AS_PRIMARY, ""))) ids.delete(id);
     // What runs on a node in maintenance is unmanaged on all nodes.
     const isHeld = (id: string): boolean =>
       this.nodes.some((one) => this.claims.on(one.id).has(id));
@@ -99,7 +106,7 @@ export class Unmanaged {
       !managed || isHeld(id) ? id : [],
     );
     for (const node of all)
-      this.add(node.id, this.nodes.includes(node) ? services.keys() : everywhere);
+      this.mark(node.id, this.nodes.includes(node) ? [...services.keys()] : everywhere);
   }
 
   private get configured(): Configured | undefined {
@@ -116,13 +123,22 @@ export class Unmanaged {
     this.outdated.set(nodeId, own);
     for (const id of ids) {
       own.add(id);
-      this.foundOn.delete(id);
+      this.copies.forget(id);
     }
+  }
+
+  private mark(nodeId: string, ids: readonly string[]): void {
+    const { configured } = this;
+    const isPromotable = (id: string): boolean => {
+      const primitive = configured && servicesIn(configured).get(id);
+      return primitive !== undefined && topOf(primitive).promotable;
+    };
+    this.add(nodeId, [...ids, ...ids.filter(isPromotable).map(asPrimary)]);
   }
 
   /** A resource has been out of the cluster's hands for another reason than a setting. */
   outdate(resource: string): void {
-    for (const state of nodeStates(this.context.doc)) this.add(idOf(state), [resource]);
+    for (const state of nodeStates(this.context.doc)) this.mark(idOf(state), [resource]);
   }
 
   /** A probe has found a resource. */
@@ -133,10 +149,15 @@ export class Unmanaged {
   private isManagedOn(resource: string, node: NodeName): boolean {
     const { configured } = this;
     const primitive = configured && servicesIn(configured).get(resource);
+    // Of an anonymous clone, only the instance on a node in maintenance is left alone.
+    const isAnonymous =
+      primitive !== undefined && !primitive.unique && topOf(primitive).clone !== undefined;
     // The scheduler knows nothing of claims, and may start what no member's history shows.
     const holds = (one: NodeName): boolean =>
       one.id === node.id ||
-      (this.isInReach(one) && isRunning(historyIn(nodeState(this.context.doc, one.id), resource)));
+      (!isAnonymous &&
+        this.isInReach(one) &&
+        isRunning(historyIn(nodeState(this.context.doc, one.id), resource)));
     return primitive?.managed === true && !this.nodes.some(holds);
   }
 
@@ -153,11 +174,12 @@ export class Unmanaged {
   instructed(operation: AgentOperation, node: NodeName): void {
     const { resource } = operation;
     const own = this.outdated.get(node.id);
-    if (!isRecorded(operation.operation) || !own?.has(resource)) return;
+    const marks = [resource, asPrimary(resource)];
+    if (!isRecorded(operation.operation) || !marks.some((one) => own?.has(one))) return;
     this.update();
     // A monitor for the role Stopped does not hold up a start.
     const isAnswer = operation.intervalMs === 0 || this.claims.on(node.id).has(resource);
-    if (isAnswer && this.isDue(resource, node)) own.delete(resource);
+    if (isAnswer && this.isDue(resource, node)) for (const one of marks) own!.delete(one);
   }
 
   /**
@@ -178,7 +200,7 @@ export class Unmanaged {
       for (const [id, resources] of membership.statementOf(nodeId)!.unconfirmed ?? [])
         this.add(id, resources);
     this.read = [];
-    this.foundOn.clear();
+    this.copies.forget();
     this.update();
   }
 
@@ -215,67 +237,72 @@ export class Unmanaged {
         return isReliedOn && keepsHistory ? [doubt] : [];
       });
     });
-    const blocked = new Set(mustStop ? [] : unasked.flatMap(({ id }) => this.unprovenOn(id)));
-    const toFind = [...blocked].flatMap((resource) =>
-      (this.toFindOn(resource) ?? [])
-        .filter((node) => this.keepsHistory(node))
-        .map((node): Doubt => ({ cause: "was-unmanaged", node, resource })),
-    );
-    return [...ofHistories, ...toFind];
+    return [...ofHistories, ...(mustStop ? [] : this.toFind(unasked))];
   }
 
-  /** Returns the resources that somebody may have started or promoted on a node, and that have to be probed there first. */
-  unprovenOn(nodeId: string): readonly string[] {
+  /** Returns what somebody may have started or promoted on a node by hand, and what would have to be probed there first. */
+  unprovenOn(nodeId: string): Unproven {
     this.update();
     const state = nodeState(this.context.doc, nodeId);
-    const outdated = [...(this.outdated.get(nodeId) ?? [])];
-    const configured = outdated.length > 0 && this.configured;
-    if (state === undefined || !configured) return [];
+    const own = this.outdated.get(nodeId) ?? new Set<string>();
+    const configured = own.size > 0 && this.configured;
+    if (state === undefined || !configured) return { started: [], promoted: [] };
     const node = nameIn(state);
-    return outdated.filter((resource) => {
-      const [history, primitive] = [
-        historyIn(state, resource),
-        servicesIn(configured).get(resource),
-      ];
-      if (history === undefined || primitive === undefined) return false;
-      return (
-        (isKnownDown(history) || topOf(primitive).promotable) &&
-        this.isManagedOn(resource, node) &&
-        isProbedOn(configured.status, primitive, node.uname)
-      );
+    const asked = [...servicesIn(configured)].flatMap(([id, primitive]) => {
+      const isAsked =
+        (own.has(id) || own.has(asPrimary(id))) &&
+        historyIn(state, id) !== undefined &&
+        this.isManagedOn(id, node) &&
+        isProbedOn(configured.status, primitive, node.uname);
+      return isAsked ? id : [];
+    });
+    return {
+      started: asked.filter((id) => own.has(id) && isKnownDown(historyIn(state, id)!)),
+      promoted: asked.filter((id) => own.has(asPrimary(id))),
+    };
+  }
+
+  /** Returns the probes of the running copies of what may have been moved to these nodes. */
+  private toFind(unasked: readonly NodeName[]): readonly Doubt[] {
+    const ids = new Set(unasked.flatMap(({ id }) => Object.values(this.unprovenOn(id)).flat()));
+    return (ids.size > 0 ? nodeStates(this.context.doc) : []).flatMap((state) => {
+      const node = nameIn(state);
+      if (!this.isInReach(node) || !this.keepsHistory(node)) return [];
+      return [...ids].flatMap((resource): readonly Doubt[] => {
+        const history = historyIn(state, resource);
+        const isDue =
+          isRunning(history) &&
+          !hasOpenFailure(history) &&
+          this.isManagedOn(resource, node) &&
+          !this.copies.has(resource, node.id);
+        return isDue ? [{ cause: "was-unmanaged", node, resource }] : [];
+      });
     });
   }
 
   /**
-   * Returns the nodes on which a probe has yet to find a resource, to show that nobody has moved it to a node without a manager;
-   * undefined if a copy is missing.
-   */
-  private toFindOn(resource: string): readonly NodeName[] | undefined {
-    const { configured } = this;
-    const primitive = configured && servicesIn(configured).get(resource);
-    const inReach = nodeStates(this.context.doc).filter((one) => this.isInReach(nameIn(one)));
-    const copies = inReach.flatMap((state) => {
-      const history = historyIn(state, resource);
-      return isRunning(history) && !hasOpenFailure(history) ? { node: nameIn(state), history } : [];
-    });
-    const histories = copies.map(({ history }) => history);
-    if (primitive === undefined || !isComplete(primitive, histories, inReach.length)) return;
-    return copies.map(({ node }) => node).filter(({ id }) => !this.foundOn.get(resource)?.has(id));
-  }
-
-  /**
-   * Takes the result of a probe, when it is in the history. If all copies are where they belong, none was moved to a node that cannot be asked.
+   * A probe or a monitor has found a copy, and its result is in the history.
    * @param unasked as for `doubts`
    */
-  probed(resource: string, node: NodeName, unasked: readonly NodeName[]): void {
-    const blocking = unasked.filter(({ id }) => this.unprovenOn(id).includes(resource));
-    // A probe that has begun in the maintenance proves nothing.
-    if (blocking.length === 0 || this.outdated.get(node.id)?.has(resource)) return;
-    this.foundOn.getOrInsert(resource, new Set()).add(node.id);
-    if (this.toFindOn(resource)?.length !== 0) return;
-    for (const { id } of blocking) this.outdated.get(id)!.delete(resource);
-    this.foundOn.delete(resource);
-    this.trigger(`${resource} has not been moved`);
+  monitored(copy: FoundCopy, unasked: readonly NodeName[]): void {
+    const { resource, nodeId } = copy;
+    const configured = unasked.length > 0 && this.configured;
+    const primitive = configured && servicesIn(configured).get(resource);
+    // A monitor that has begun in the maintenance proves nothing.
+    if (!configured || !primitive || this.outdated.get(nodeId)?.has(resource)) return;
+    this.copies.add(copy);
+    const isOfClone = (id: string): boolean => withoutInstance(id) === withoutInstance(resource);
+    for (const { id } of unasked) {
+      const { started, promoted } = this.unprovenOn(id);
+      const ended = [
+        ...started.filter((one) => one === resource && this.copies.hasAllCopies(one, primitive)),
+        ...promoted
+          .filter((one) => isOfClone(one) && this.copies.hasAllPrimaries(one, primitive))
+          .map(asPrimary),
+      ];
+      for (const one of ended) this.outdated.get(id)!.delete(one);
+      if (ended.length > 0) this.trigger(`${resource} has not been moved`);
+    }
   }
 
   /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */

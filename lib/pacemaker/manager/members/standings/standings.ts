@@ -73,7 +73,7 @@ export class Standings {
     private readonly trigger: (reason: string, cause?: string) => void,
     /** Returns `Claims.managers`. */
     private readonly managers: () => readonly string[],
-    /** Returns `Unmanaged.unprovenOn`. */
+    /** Returns what `Unmanaged.unprovenOn` lists as started. */
     private readonly unprovenOn: (id: string) => readonly string[],
   ) {
     this.absence = new Absence(context, membership);

@@ -280,7 +280,6 @@ const overrides: readonly { readonly reason: string; readonly tags: readonly str
   {
     reason: "The program is Bun's runtime, followed by our code, which strip would remove.",
     tags: [
-      "embedded-library * [usr/libexec/quorate/bin/quorate]",
       "unstripped-binary-or-object [usr/libexec/quorate/bin/quorate]",
       "hardening-no-pie [usr/libexec/quorate/bin/quorate]",
       "hardening-no-relro [usr/libexec/quorate/bin/quorate]",

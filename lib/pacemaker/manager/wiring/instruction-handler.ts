@@ -2,7 +2,7 @@
  * Instructions of the controller and requests of tools to the executors of this member: its own, and those of remote nodes that are
  * connected through it (lib/SAFETY.md "Safety rules" 6).
  */
-import { element } from "../../../base/xml/node.ts";
+import { element, type XmlElement } from "../../../base/xml/node.ts";
 import { OpStatus } from "../../status/history.ts";
 import { isConnection } from "../../status/nodes.ts";
 import type { Parts } from "../decisions/parts.ts";
@@ -22,6 +22,7 @@ import type { ExecutorRequest, Instruction } from "../values/messages.ts";
 import { cleanlyDown, unlocking } from "../values/shutdown-locks.ts";
 import {
   asksToShutDown,
+  historyIn,
   type NodeName,
   nodeState,
   withHistory,
@@ -58,6 +59,9 @@ export class InstructionHandler {
     }
     const { doubts } = this.parts.controller;
     const former = doubts.claims.on(target.id).get(operation.resource)?.launch;
+    const shared = mine
+      ? historyIn(nodeState(this.state.doc, target.id), operation.resource)
+      : undefined;
     doubts.instructed(operation, target);
     if (isRecorded(operation.operation)) {
       this.state.change(message, [target.id, target.uname], (doc) => {
@@ -65,7 +69,7 @@ export class InstructionHandler {
         return withLrm(doc, target, (lrm) => withHistory(lrm, update));
       });
     }
-    if (mine) this.carryOut(instruction, node, former);
+    if (mine) this.carryOut(instruction, node, former, shared);
   }
 
   /**
@@ -88,6 +92,7 @@ export class InstructionHandler {
     { operation, cancels, timeoutMs, onFail }: ParsedInstruction,
     node: string | undefined,
     former: Launch | undefined,
+    shared: XmlElement | undefined,
   ): void {
     const { key, resource } = operation;
     const executor = this.executorOf(node);
@@ -97,7 +102,7 @@ export class InstructionHandler {
     } else if (operation.operation === "cancel") {
       executor.cancel(resource, cancels.operation, cancels.intervalMs, key);
     } else if (operation.operation === "delete") executor.forget(resource, key);
-    else executor.accept(operation, timeoutMs, onFail, former);
+    else executor.accept(operation, timeoutMs, onFail, former, shared);
   }
 
   /** Returns the executor of this node, or of a remote node that is connected through it. */

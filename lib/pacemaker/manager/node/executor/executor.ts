@@ -49,7 +49,7 @@ import { findOrFirst, probeAgain, probeWith } from "./former-parameters.ts";
 import { knownResult } from "./known-results.ts";
 import { lastResort } from "./last-resort.ts";
 import { fallOf } from "./misses.ts";
-import { announcesOwnEnd, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
+import { announcesOwnEnd, hasJustStopped, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
 import { lastResult, withHistoryKept } from "./repeated-probes.ts";
@@ -152,9 +152,21 @@ export class Executor {
   /**
    * Takes an instruction. The CIB already has the pending entry; this adds it to our own history.
    * @param former with what the resource may be running here
+   * @param shared the history in the CIB before this instruction
    */
-  accept(operation: AgentOperation, timeoutMs: Millis, onFail: string, former?: Launch): void {
+  accept(
+    operation: AgentOperation,
+    timeoutMs: Millis,
+    onFail: string,
+    former?: Launch,
+    shared?: XmlElement,
+  ): void {
     const resource = this.resource(operation);
+    // An overdue stop has a result too, but is still in progress.
+    const isDone =
+      operation.operation === "stop" &&
+      resource.active === undefined &&
+      hasJustStopped(historyIn(this.lrm, resource.id), shared);
     const history = probes(operation) ? historyIn(this.lrm, resource.id) : undefined;
     if (probes(operation)) this.forgetPast(resource.id, keyOutsidePlans(operation));
     if (isRecorded(operation.operation))
@@ -175,6 +187,7 @@ export class Executor {
     const other = command.operation === operation ? former : operation;
     if (other !== undefined && probes(operation))
       command.nextProbe = probeWith(command.operation, other);
+    command.isDone = isDone;
     command.replaced = history && lastResult(history);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);
@@ -326,7 +339,9 @@ export class Executor {
     command.job = context.newJob();
     const { operation, job, timeoutMs } = command;
     const end = (event: JobDoneEvent): void => this.ended(resource, command, event);
-    const known = knownResult(operation, resource.isRunning, this.interrupted.get(resource.id));
+    const known = command.isDone
+      ? { exit: Exit.ok }
+      : knownResult(operation, resource.isRunning, this.interrupted.get(resource.id));
     this.interrupted.delete(resource.id);
     if (known !== undefined) {
       end({ kind: "job-done", job, timedOut: false, stdout: "", stderr: "", execMs: 0, ...known });

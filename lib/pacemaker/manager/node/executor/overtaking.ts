@@ -1,4 +1,8 @@
 /** Which operations give way when a resource has to go down at once (lib/SAFETY.md "Safety rules" 20). */
+import { Exit } from "../../../../base/exit.ts";
+import { attr, type XmlElement } from "../../../../base/xml/node.ts";
+import { lastEntry } from "../../../status/activity.ts";
+import { OpStatus, parseOperation } from "../../../status/history.ts";
 import type { AgentOperation } from "../../members/operations/history.ts";
 import type { ExecutorCommand, LocalResource } from "./resource.ts";
 
@@ -26,6 +30,28 @@ function isObsolete(earlier: AgentOperation, next: AgentOperation): boolean {
   const announced = next.attributes.get("CRM_meta_notify_operation");
   if (announced === "demote") return earlier.operation === "promote";
   return announced === "stop" && earlier.operation !== "notify";
+}
+
+/**
+ * Returns whether a stop has succeeded here whose result is still on its way to the CIB. A plan takes that result for the end, so a second
+ * run of the agent would overlap the stop of what the resource needs.
+ * @param own its history on this node
+ * @param shared its history in the CIB
+ */
+export function hasJustStopped(
+  own: XmlElement | undefined,
+  shared: XmlElement | undefined,
+): boolean {
+  const [done, awaited] = [own, shared].map((history) => history && lastEntry(history));
+  if (done === undefined || awaited === undefined) return false;
+  const { task, status, rc } = parseOperation(done);
+  return (
+    task === "stop" &&
+    status === OpStatus.done &&
+    rc === Exit.ok &&
+    parseOperation(awaited).status === OpStatus.pending &&
+    attr(awaited, "transition-key") === attr(done, "transition-key")
+  );
 }
 
 /**

@@ -29,6 +29,8 @@ export interface ExecutorCommand {
   readonly firstProbe?: { readonly operation: AgentOperation; readonly outcome: Outcome };
   /** Of a probe: the history with only the entry that it has replaced. */
   replaced?: XmlElement | undefined;
+  /** Of a stop: it has crossed the result of the last one, and needs no agent. */
+  isDone?: boolean;
   readonly queuedAt: Millis;
   /** A start delay holds back this command, and all behind it, until then. */
   readonly notBefore: Millis;

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "bun:test";
 import { attr } from "../../../../../../lib/base/xml/node.ts";
 import { historyIn } from "../../../../../../lib/pacemaker/manager/values/status-section.ts";
-import { DB } from "../../member.ts";
+import { DB, instruction } from "../../member.ts";
 import { Bench, given, UNIT } from "./bench.ts";
 
 const WEB = { resource: "web" };
@@ -388,6 +388,20 @@ describe("when other nodes will take over", () => {
       [["stop", 0, 1]],
       [{ key: "new" }],
     ]);
+  });
+
+  test.each([
+    ["that has crossed its success is not run", 0, true, "stop"],
+    ["that has crossed its failure is run", 1, true, "stop stop"],
+    ["after its result is run, since a migration may have left something", 0, false, "stop stop"],
+  ])("a second stop %s", (_, exit, isCrossed, ran) => {
+    const bench = new Bench().play("stop");
+    const pending = historyIn(bench.executor.lrm, "db");
+    const ended = historyIn(bench.end(exit).executor.lrm, "db");
+    const again = instruction("stop", { key: "new" });
+    bench.executor.accept(again, 30_000, "", undefined, isCrossed ? pending : ended);
+    expect(bench.ran).toBe(ran);
+    if (ran === "stop") expect(bench.results.at(-1)).toMatchObject({ key: "new", rc: 0 });
   });
 
   test("a migration that gives way does not stay pending", () => {

@@ -6,6 +6,8 @@ export interface TakenBack extends Edit {
   readonly also?: Edit;
   /** The start to search from. The patterns for its events only save time. */
   readonly where: readonly [start: string, first: RegExp, later?: RegExp];
+  /** For a fault that only shows with the defaults of corosync. */
+  readonly timers?: "old";
   readonly violation: RegExp;
 }
 
@@ -63,6 +65,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "a start waits for the lost target of a migration",
     ...edit("decisions/doubts/doubts", ", ...this.migrations.onLostTargets", ""),
     where: ["migration-under-way", /^manager8/, /^cut8@/],
+    timers: "old",
     violation: /the machine is on/,
   },
   {
@@ -89,7 +92,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     from: "if (this.manager.needsStop()) {",
     to: "if (false) {",
     where: ["readme", /^stop7/, /^manager7@/],
-    violation: /the address stays on/,
+    violation: /the (address|unit) stays on/,
   },
   {
     name: "what a node in maintenance has left running starts nowhere else",
@@ -109,13 +112,14 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   {
     name: "a ring of one does not interrupt the stops",
     ...edit("replication/isolation", "event.members.length === 1", "false"),
-    where: ["replicated", /^cut7and8/, /^$/],
+    where: ["replicated", /^cut6to7/, /^$/],
+    timers: "old",
     violation: /the address is on/,
   },
   {
     name: "a restarted manager without quorum does not wait for a ring",
     ...edit("replication/isolation", " && !isHurried", ""),
-    where: ["replicated", /^manager7/, /^cut7and8@/],
+    where: ["replicated", /^manager7/, /^cut6to7@/],
     violation: /the primary stays on/,
   },
   {
@@ -142,6 +146,7 @@ export const TAKEN_BACK: readonly TakenBack[] = [
     name: "the default delay covers a link that fails",
     ...edit("../status/takeover-delay", "?? otherSideMs(timers)", "?? timers.tokenMs"),
     where: ["default-timers", /^cut7and8/],
+    timers: "old",
     violation: /the database is on/,
   },
   {
@@ -276,7 +281,9 @@ export const TAKEN_BACK: readonly TakenBack[] = [
   },
 ];
 
-async function hunt({ where, violation }: TakenBack): Promise<void> {
+async function hunt({ where, timers, violation }: TakenBack): Promise<void> {
+  // The clusters read it when they are loaded.
+  if (timers !== undefined) process.env["TIMERS"] = timers;
   const { JUDGES } = await import("./judges/all.ts");
   const { search } = await import("./search.ts");
   const { startNamed } = await import("./starts.ts");

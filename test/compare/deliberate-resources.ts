@@ -40,6 +40,14 @@ export const resources: readonly Deliberate[] = [
     why: "Pacemaker may stop a resource under a clone that needs it, run serialized starts together, or restart a service in every plan.",
   },
   {
+    what: "When a maintenance ends, or a blocked resource is cleaned up, the resource is probed where it was stopped.",
+    why: "Somebody may have moved it by hand, and Pacemaker starts a second copy.",
+    shows: {
+      as: onlyIn(/probe=7/g),
+      after: /(maintenance-mode -v false|on-fail=block[\s\S]*--cleanup)\n$/,
+    },
+  },
+  {
     what: "After a new remote connection, a restart of the manager or a clean-up, a resource is probed where it may have been active, even with `resource-discovery=never` or `enable-startup-probes=false`.",
     why: "Pacemaker takes it for stopped, and can start a second copy.",
   },

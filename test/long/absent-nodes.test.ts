@@ -28,7 +28,8 @@ const DROP_IN = firewall("input", "udp dport 5405 drop");
 const LONG_TOKEN = edit("/^ *\\(token\\|consensus\\):/d; s/^ *version: 2/&\\n token: 20000/");
 const OTHER_KEY = "rm /etc/corosync/authkey; corosync-keygen";
 const KEEP = "cp -a /etc/corosync /root/corosync; cp /etc/hosts /root";
-const MEND = `${SIGNAL("CONT")}; service corosync stop; nft flush ruleset; ip address del 172.25.12.18/24 dev eth0
+/** A corosync that ends at once can leave a pacemakerd, which waits for the next one. */
+const MEND = `${SIGNAL("CONT")}; service corosync stop; pacemakerd --shutdown; nft flush ruleset; ip address del 172.25.12.18/24 dev eth0
 ip route del 172.25.12.6/31; ip neighbour del 172.25.12.6 dev eth0
 cp -a /root/corosync/. /etc/corosync; cat /root/hosts > /etc/hosts; : > /var/log/cluster/corosync.log`;
 

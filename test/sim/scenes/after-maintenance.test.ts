@@ -289,6 +289,18 @@ test("a primary is found on a node that has had no instance", () => {
   expect([agents.nodesOf("p1").length, agents.promotedOn("p1").length]).toEqual([2, 1]);
 });
 
+test("that primary is also found after the maintenance of only its former node", () => {
+  const stage = Stage.open(SPARE);
+  const { agents } = stage.world;
+  step(stage, ofNode("server7", "on"));
+  stage.pass(20);
+  agents.die(stage.world.now, 7, "p1");
+  agents.startByHand(8, "p1", true);
+  ofNode("server7", "off")(stage);
+  stage.pass(20);
+  expect([agents.nodesOf("p1").length, agents.promotedOn("p1").length]).toEqual([2, 1]);
+});
+
 test("nothing is promoted beside such an instance if it has to reload", () => {
   const stage = Stage.open(LED);
   const { agents } = stage.world;

@@ -152,3 +152,26 @@ test("a monitor ends the block after a probe that has failed", () => {
   stage.pass(30);
   expect(movesAway(stage)).toBe(true);
 });
+
+test("a primary that was demoted since it was found no longer counts", () => {
+  const text = led("promoted-max=2").replace(" op monitor interval=3s role=Unpromoted", "");
+  const stage = Stage.open(text);
+  maintain(stage, () => switchOver(stage));
+  for (const score of ["-inf", "5"]) {
+    stage.pass(20);
+    set(stage, `location second led role=Promoted ${score}: server6`);
+  }
+  stage.pass(20);
+  expect(primaries(stage).length).toBe(2);
+});
+
+test("a copy that was found during the maintenance of that node is probed again", () => {
+  const stage = Stage.open(db());
+  set(stage, "node server8 attributes maintenance=on");
+  hang(stage, "server8", 60_000_000);
+  stage.pass(90);
+  stage.world.agents.die(stage.world.now, 7, "db");
+  stage.pass(20);
+  set(stage, "node server8 attributes maintenance=off");
+  expect(movesAway(stage)).toBe(true);
+});

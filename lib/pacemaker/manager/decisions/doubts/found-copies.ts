@@ -2,9 +2,11 @@
  * The copies that monitors have found since a maintenance. If none is missing, nobody has moved one to a node that cannot be asked
  * (BEHAVIOUR.md "After maintenance").
  */
+import type { XmlElement } from "../../../../base/xml/node.ts";
+import { mayBePromoted } from "../../../status/activity.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { withoutInstance } from "../../../status/tree.ts";
-import { allowedCopies, allowedPrimaries } from "./running-copies.ts";
+import { allowedCopies, allowedPrimaries, isRunning } from "./running-copies.ts";
 
 export interface FoundCopy {
   /** The id of its history. */
@@ -17,8 +19,8 @@ export class FoundCopies {
   /** By the name of the primitive, so that the primaries of a unique clone count together. */
   private readonly copies = new Map<string, readonly FoundCopy[]>();
 
-  /** @param isRunning returns whether a copy that was found still runs, as far as its history says */
-  constructor(private readonly isRunning: (copy: FoundCopy) => boolean) {}
+  /** @param historyOf returns the present history of a copy, which may have been stopped or demoted since it was found */
+  constructor(private readonly historyOf: (copy: FoundCopy) => XmlElement | undefined) {}
 
   add(copy: FoundCopy): void {
     const { resource, nodeId } = copy;
@@ -44,13 +46,16 @@ export class FoundCopies {
 
   hasAllCopies(resource: string, primitive: ResourceState): boolean {
     const found = this.of(resource).filter(
-      (one) => one.resource === resource && this.isRunning(one),
+      (one) => one.resource === resource && isRunning(this.historyOf(one)),
     );
     return found.length >= allowedCopies(primitive);
   }
 
   hasAllPrimaries(resource: string, primitive: ResourceState): boolean {
-    const found = this.of(resource).filter((one) => one.isPromoted && this.isRunning(one));
+    const found = this.of(resource).filter((one) => {
+      const history = this.historyOf(one);
+      return one.isPromoted && isRunning(history) && mayBePromoted(history);
+    });
     return found.length >= allowedPrimaries(primitive);
   }
 }

@@ -66,7 +66,7 @@ export class Unmanaged {
   /** By CIB id, the histories that are older than the end of a maintenance. */
   private readonly outdated = new Map<string, Set<string>>();
   private readonly copies = new FoundCopies(({ resource, nodeId }) =>
-    isRunning(historyIn(nodeState(this.context.doc, nodeId), resource)),
+    historyIn(nodeState(this.context.doc, nodeId), resource),
   );
   /** The nodes in maintenance. */
   private nodes: readonly NodeName[] = [];
@@ -87,7 +87,8 @@ export class Unmanaged {
     const switches = switchesIn(nodeStates(doc));
     const isPossible = options.maintenanceMode || switches.length > 0 || mayUnmanage(configuration);
     if (!isPossible) {
-      this.nodes = this.read = [];
+      this.setNodes([]);
+      this.read = [];
       return;
     }
     const configured = this.configured;
@@ -96,7 +97,7 @@ export class Unmanaged {
     this.read = read;
     const all = configured.status.nodes.map(({ id, name }) => ({ id, uname: name }));
     const services = servicesIn(configured);
-    this.nodes = all.filter(({ uname }) => settings.isInMaintenance(uname));
+    this.setNodes(all.filter(({ uname }) => settings.isInMaintenance(uname)));
     for (const ids of this.outdated.values())
       for (const id of ids) if (!services.has(id.replace(AS_PRIMARY, ""))) ids.delete(id);
     // What runs on a node in maintenance is unmanaged on all nodes.
@@ -107,6 +108,12 @@ export class Unmanaged {
     );
     for (const node of all)
       this.mark(node.id, this.nodes.includes(node) ? [...services.keys()] : everywhere);
+  }
+
+  private setNodes(nodes: readonly NodeName[]): void {
+    // What was found during the maintenance of a node may have been moved there since.
+    if (this.nodes.some((one) => !nodes.some(({ id }) => id === one.id))) this.copies.forget();
+    this.nodes = nodes;
   }
 
   private get configured(): Configured | undefined {
@@ -146,16 +153,14 @@ export class Unmanaged {
     if (this.nodes.some(({ id }) => id === node.id)) this.outdate(resource);
   }
 
-  private isManagedOn(resource: string, node: NodeName): boolean {
+  /** @param isOfInstance only the instance on that node matters, which another node's maintenance does not hold */
+  private isManagedOn(resource: string, node: NodeName, isOfInstance = false): boolean {
     const { configured } = this;
     const primitive = configured && servicesIn(configured).get(resource);
-    // Of an anonymous clone, only the instance on a node in maintenance is left alone.
-    const isAnonymous =
-      primitive !== undefined && !primitive.unique && topOf(primitive).clone !== undefined;
     // The scheduler knows nothing of claims, and may start what no member's history shows.
     const holds = (one: NodeName): boolean =>
       one.id === node.id ||
-      (!isAnonymous &&
+      (!isOfInstance &&
         this.isInReach(one) &&
         isRunning(historyIn(nodeState(this.context.doc, one.id), resource)));
     return primitive?.managed === true && !this.nodes.some(holds);
@@ -252,7 +257,7 @@ export class Unmanaged {
       const isAsked =
         (own.has(id) || own.has(asPrimary(id))) &&
         historyIn(state, id) !== undefined &&
-        this.isManagedOn(id, node) &&
+        this.isManagedOn(id, node, !primitive.unique && topOf(primitive).clone !== undefined) &&
         isProbedOn(configured.status, primitive, node.uname);
       return isAsked ? id : [];
     });

@@ -4,7 +4,7 @@ import { attr, type XmlElement } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf } from "../cib/document.ts";
 import { SERVICE_MARK } from "../cib/meta.ts";
 import type { Primitive } from "../cib/model.ts";
-import { mayEverRunOn } from "../scheduler/constraints/possible-nodes.ts";
+import { isProbedOn, mayEverRunOn } from "../scheduler/constraints/possible-nodes.ts";
 import type { ClusterStatus, ResourceState } from "../status/state.ts";
 import { isBundled, rootOf } from "../status/tree.ts";
 import { isNeededByHost } from "./guard.ts";
@@ -44,7 +44,10 @@ function usersOn({ status, primitives }: Configured, node: string): readonly Uni
     const { config } = leaf;
     if (config.kind !== "primitive" || isBundled(leaf)) return [];
     const unit = [...UNIT_CLASSES, "lsb"].includes(config.standard) && unitName(config.agent);
-    return unit && mayEverRunOn(status, leaf, node) ? { unit, leaf, config } : [];
+    if (!unit) return [];
+    // The unit of a service has another job on a node only if the cluster does not look for it there.
+    const isOfService = leaf.meta.has(SERVICE_MARK) && isProbedOn(status, leaf, node);
+    return isOfService || mayEverRunOn(status, leaf, node) ? { unit, leaf, config } : [];
   });
 }
 

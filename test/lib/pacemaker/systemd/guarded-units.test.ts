@@ -47,7 +47,12 @@ test.each([
 
 test.each([
   ["a ban", `${APP}; location l U -inf: b`, "ac"],
-  ["a ban of a service", `${APP} meta quorate-service=www; location l U -inf: b`, "ac"],
+  ["a ban of a service", `${APP} meta quorate-service=www; location l U -inf: b`, "abc"],
+  [
+    "a ban of a service without probes",
+    `${APP} meta quorate-service=www; location l U resource-discovery=never -inf: b`,
+    "ac",
+  ],
   ["a ban of its group", `${DISK}; ${APP}; group G D U; location l G -inf: b`, "ac"],
   ["a ban of an earlier member", `${DISK}; ${APP}; group G D U; location l D -inf: b`, "ac"],
   ["a ban by a pattern", `${APP}; location l /^U/ -inf: b`, "ac"],

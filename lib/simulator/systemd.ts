@@ -202,6 +202,7 @@ export class SimulatedSystemd {
       isGivenUp: false,
       after: [],
       parts: [],
+      required: [],
       dropIns,
       hasExited: false,
       begunMs: 0,

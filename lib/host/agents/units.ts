@@ -19,7 +19,7 @@ import {
   type UnitQuestion,
   type UnitRequest,
 } from "../../pacemaker/systemd/action.ts";
-import { jobOf } from "../../pacemaker/systemd/guard.ts";
+import { guardOf, jobOf } from "../../pacemaker/systemd/guard.ts";
 import { unitObject } from "../../pacemaker/systemd/names.ts";
 import { type Override, overrideFolder, overridePaths } from "../../pacemaker/systemd/override.ts";
 import { UNIT_PROPERTIES, unitState } from "../../pacemaker/systemd/state.ts";
@@ -47,13 +47,18 @@ export interface RunningAction {
   realName(): string;
 }
 
+function readDropIn(path: string): string | undefined {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return undefined;
+  }
+}
+
 function readOverride(unit: string): Override {
   const files = overridePaths(unit).flatMap((path) => {
-    try {
-      return [[path, readFileSync(path, "utf8")] as const];
-    } catch {
-      return [];
-    }
+    const text = readDropIn(path);
+    return text === undefined ? [] : [[path, text] as const];
   });
   return new Map(files);
 }
@@ -116,10 +121,12 @@ export class UnitRunner {
     if (request.action === "start") this.starts++;
     const { promise, resolve, reject } = Promise.withResolvers<UnitEnd | undefined>();
     const ask = (question: UnitQuestion): void =>
-      void this.answer(request.unit, question).then((event) => {
-        if (event.kind === "seen") names.add(event.state.id);
-        host.post(event);
-      }, reject);
+      void this.answer(request.unit, question)
+        .then((event) => (request.action === "start" ? this.withSkipped(event) : event))
+        .then((event) => {
+          if (event.kind === "seen") names.add(event.state.id);
+          host.post(event);
+        }, reject);
     const done = (end: UnitEnd): void => {
       if (end.overridden !== undefined) this.liftLater(request.unit, end.overridden);
       resolve(end);
@@ -207,7 +214,27 @@ export class UnitRunner {
     const timer = { epochMs: epochMs(), stampMs: readStamp(seen.state.id) };
     // A job with an override is a resource itself.
     if (job === undefined || job.override.size > 0) return { ...seen, timer };
+    // If this timer has not opened the job's guard, another timer with the same job has.
+    if (seen.override.size === 0 && guardOf(job.state, readDropIn) === "open")
+      return { ...seen, timer };
     return { ...seen, timer: { ...timer, job: { ...job.state, survivors: job.survivors } } };
+  }
+
+  /** Adds the first unit that a start would pull in, but that systemd would skip because of its guard. */
+  private async withSkipped(event: UnitEvent): Promise<UnitEvent> {
+    if (event.kind !== "seen" || event.state.phase !== "down" || event.state.hasJob) return event;
+    const { id, required, parts } = event.state;
+    const pulled = new Set([...required, ...parts]);
+    for (const name of pulled) {
+      if (name === id) continue;
+      const seen = await this.lookAtOne(name);
+      if (seen.kind === "unanswered") return seen;
+      // The start itself reports a unit that cannot be loaded.
+      if (seen.kind !== "seen" || seen.state.phase === "up") continue;
+      if (guardOf(seen.state, readDropIn) === "closed") return { ...event, skipped: seen.state.id };
+      for (const next of [...seen.state.required, ...seen.state.parts]) pulled.add(next);
+    }
+    return event;
   }
 
   private async lookAtOne(unit: string): Promise<UnitEvent> {

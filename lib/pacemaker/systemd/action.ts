@@ -46,6 +46,8 @@ export interface UnitSeen {
   /** Processes that are left although systemd has given up on them. */
   readonly survivors: number;
   readonly timer?: TimerSeen;
+  /** Before a start: a unit that it requires, and whose guard is closed. */
+  readonly skipped?: string;
 }
 
 export type UnitEvent =
@@ -215,6 +217,11 @@ export class UnitAction implements Core<UnitEvent, UnitEffect> {
       if (state.phase === "up" && !state.hasJob && !this.wasDown) return this.end(OK);
       const missing = notInstalled(state);
       if (missing !== undefined) return this.end(missing);
+      // systemd takes a skipped start for a success, so the unit would run without its disk.
+      if (seen.skipped !== undefined)
+        return this.wait(
+          `it requires ${seen.skipped}, so order it after that resource, on the same node`,
+        );
       const step =
         state.timer &&
         seen.timer &&

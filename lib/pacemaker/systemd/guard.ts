@@ -70,6 +70,19 @@ export function guardsFor(units: ReadonlyMap<string, WholeUnit>): GuardTexts {
   return new Map([...opening].map(([unit, wholes]) => [unit, guardText(wholes)]));
 }
 
+/** Returns the state of a unit's guard. If it is closed, systemd skips the start. */
+export function guardOf(
+  { id, dropIns }: Pick<UnitState, "id" | "dropIns">,
+  read: (path: string) => string | undefined,
+): "none" | "open" | "closed" {
+  const guard = dropIns.find((path) => path.endsWith(`/${FILE}`));
+  const text = guard && read(guard);
+  if (!text) return "none";
+  const paths = text.matchAll(/^ConditionPathExists=\|?(.*)$/gm);
+  const isOpen = paths.some(([, path]) => read(path!.replace("%n", () => id)) !== undefined);
+  return isOpen ? "open" : "closed";
+}
+
 export function guardPath(unit: string): string {
   return `${GUARD_FOLDER}/${unit}.d/${FILE}`;
 }

@@ -39,6 +39,8 @@ export interface UnitState {
   readonly after: readonly string[];
   /** The services that it starts and stops with itself, as Debian's postgresql.service does with each server. */
   readonly parts: readonly string[];
+  /** The units without which it must not run, including the mounts of RequiresMountsFor=. */
+  readonly required: readonly string[];
   /** Paths of the drop-ins that systemd has loaded. */
   readonly dropIns: readonly string[];
   /** It is active only because of RemainAfterExit=. */
@@ -63,6 +65,7 @@ export const UNIT_PROPERTIES: ReadonlySet<string> = new Set([
   "ConsistsOf",
   "Wants",
   "Requires",
+  "BindsTo",
   "DropInPaths",
   "SubState",
   "InactiveExitTimestamp",
@@ -138,6 +141,7 @@ export function unitState(properties: ReadonlyMap<string, unknown>): UnitState {
     isGivenUp: active === "failed" && text("Result") === "timeout" && !keepsChildren,
     after: names("After"),
     parts: unitParts(names),
+    required: [...names("Requires"), ...names("BindsTo")],
     dropIns: names("DropInPaths"),
     hasExited: text("SubState") === "exited",
     begunMs: millisOf(properties.get("InactiveExitTimestamp")),

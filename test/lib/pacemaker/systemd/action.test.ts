@@ -30,7 +30,13 @@ function play(action, before, after = [], { answers = {}, files = new Map(), ...
     if (next.kind !== undefined) return [next];
     const properties = { ...PLAIN, DropInPaths: [...override.keys()], ...next };
     const state = unitState(new Map(Object.entries(properties)));
-    const seen = { kind: "seen", state, override, survivors: next.survivors ?? 0 };
+    const seen = {
+      kind: "seen",
+      state,
+      override,
+      survivors: next.survivors ?? 0,
+      skipped: next.skipped,
+    };
     return [...(next.signals ?? []), seen];
   };
   for (;;) {
@@ -128,6 +134,15 @@ describe("a monitor", () => {
 });
 
 describe("a start", () => {
+  test("waits while a guard would let the unit run without its mount", () => {
+    const without = is("inactive", { skipped: "srv.mount" });
+    const late = play("start", [without, without, without, is("inactive")], [is("active")]);
+    expect(late).toMatchObject({ rc: 0, changes: ["set", "StartUnit"] });
+    const never = play("start", [without]);
+    expect(never).toMatchObject({ ...TIMEOUT, changes: ["set"] });
+    expect(never.exitReason).toContain("it requires srv.mount");
+  });
+
   const down = [is("inactive")];
 
   test("sets the override first, and ends with its job", () => {

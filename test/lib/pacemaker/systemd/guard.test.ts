@@ -1,6 +1,6 @@
 /** Whose start by the cluster opens a guard. */
 import { expect, test } from "bun:test";
-import { guardsFor } from "../../../../lib/pacemaker/systemd/guard.ts";
+import { guardOf, guardPath, guardsFor } from "../../../../lib/pacemaker/systemd/guard.ts";
 
 const timer = { id: "wake.timer", parts: [], timer: { job: "worker.service" } };
 const worker = { id: "worker.service", parts: [] };
@@ -27,4 +27,19 @@ test("a unit opens the guard of its part, even if that is a resource", () => {
     "%n",
     "all.service",
   ]);
+});
+
+test.each([
+  [[], "closed"],
+  [["wake.timer"], "open"],
+  [["worker.service"], "open"],
+  [["other.timer"], "closed"],
+])("with the overrides of %j, the guard of a job is %s", (overridden, state) => {
+  const path = guardPath(worker.id);
+  const files = new Map([
+    [path, guardsFor(new Map([[timer.id, timer]])).get(worker.id)],
+    ...overridden.map((unit) => [`/run/systemd/system/${unit}.d/50-pacemaker.conf`, ""]),
+  ]);
+  expect(guardOf({ ...worker, dropIns: [path] }, (name) => files.get(name))).toBe(state);
+  expect(guardOf({ ...worker, dropIns: [] }, (name) => files.get(name))).toBe("none");
 });

@@ -11,8 +11,9 @@ export const DIFFERENCES: readonly Difference[] = [
     reason:
       "A device's list of hosts is read before a fencing, so the node that is cut off has the time to stop its services before it is reset.",
     cases: [
-      "fenced, cut7and8: stop of db",
-      "promotable, cut7and8: demote of p1",
+      "fenced, cut6to7: stop of db",
+      "promotable, cut6to7: demote of p1",
+      "promotable, cut6to7: stop of p1",
       "promotable, cut7and8: stop of p1",
     ],
   },

@@ -147,7 +147,10 @@ async function measure(count: number): Promise<void> {
     for (const command of [...READING, ...CHANGING]) {
       // A command that fails must not cost the figures of the others.
       await compare(labs[0]!, labs[1]!, command).then(
-        (row) => rows.push(row),
+        (row) => {
+          console.error(`${row.what}: ${row.ours?.toFixed(2)} s`);
+          rows.push(row);
+        },
         (error) => console.error(messageOf(error)),
       );
     }

@@ -1,5 +1,6 @@
 /** A configuration without its temporary state and its secrets. Applied to the same cluster, it changes nothing. */
 
+import { memoized } from "../../base/memoized.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import { attr, idOf, mapElements, withChildren } from "../../base/xml/node.ts";
 import {
@@ -16,7 +17,7 @@ import { hideInFile } from "../../crm/secrets.ts";
 import { withSection } from "../../pacemaker/cib/document.ts";
 import { isStopMark } from "../../pacemaker/cib/service-stops.ts";
 
-export function exportedConfiguration(live: XmlElement): XmlElement {
+export const exportedConfiguration = memoized((live: XmlElement): XmlElement => {
   const shared = referencedIds(configurationOf(live));
   const without = (
     owner: XmlElement,
@@ -45,4 +46,4 @@ export function exportedConfiguration(live: XmlElement): XmlElement {
     );
   };
   return withSection(hideInFile(live), "configuration", (all) => all && mapElements(all, lasting));
-}
+});

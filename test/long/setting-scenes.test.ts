@@ -253,7 +253,7 @@ const causes = {
   reboot: ["", (stage) => stage.fence("server6", "reboot", "server7")],
   off: ["", (stage) => stage.fence("server6", "off", "server7")],
   on: ["", (stage) => stage.fence("server6", "on", "server7")],
-  list: ["", () => {}],
+  list: ["", (stage) => stage.fence("server6", "on", "server7")],
   status: ["pcmk_host_check=status", (stage) => stage.fence("server6", "on", "server7")],
   monitor: ["", () => {}],
 };

@@ -58,6 +58,25 @@ primitive ${name}-disk systemd:srv-${name}.mount meta target-role=Stopped`);
     expect((await on("cat /run/both.seen")).trim()).toBe("/srv/both");
   });
 
+  test("a timer does not start without the mount of its job", async () => {
+    await withDisk("nightly");
+    await on("crm -F -w configure delete nightly");
+    await unit("nightly.timer", "[Timer]\nOnActiveSec=1\nAccuracySec=100ms");
+    await on("crm configure primitive wake systemd:nightly.timer op start timeout=15s");
+    await lab.until("server6", "crm_mon -1 | grep 'it requires srv-nightly.mount'");
+    expect(await on("cat /run/nightly.seen")).toBe("");
+  });
+
+  test("a service starts before another unit of its own that it requires", async () => {
+    await unit("php.service", "[Service]\nExecStart=/bin/sleep infinity");
+    await unit(
+      "web.service",
+      "[Unit]\nRequires=php.service\n[Service]\nExecStart=/bin/sleep infinity",
+    );
+    await on("quorate service add www --unit web --unit php --stateless");
+    expect(await on("systemctl is-active web php")).toBe("active\nactive\n");
+  });
+
   test("the probe of a timer leaves the job of another timer alone", async () => {
     await unit("job.service", "[Service]\nType=oneshot\nExecStart=/bin/sleep infinity");
     await unit("soon.timer", "[Timer]\nOnCalendar=*:*:0/2\nAccuracySec=100ms\nUnit=job.service");

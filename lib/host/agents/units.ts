@@ -220,19 +220,22 @@ export class UnitRunner {
     return { ...seen, timer: { ...timer, job: { ...job.state, survivors: job.survivors } } };
   }
 
-  /** Adds the first unit that a start would pull in, but that systemd would skip because of its guard. */
+  /** Adds the first mount that a unit, its parts or its job require, but that systemd would skip because of its guard. */
   private async withSkipped(event: UnitEvent): Promise<UnitEvent> {
     if (event.kind !== "seen" || event.state.phase !== "down" || event.state.hasJob) return event;
     const { id, required, parts } = event.state;
-    const pulled = new Set([...required, ...parts]);
+    const pulled = new Set([...required, ...parts, ...(event.timer?.job?.required ?? [])]);
     for (const name of pulled) {
       if (name === id) continue;
       const seen = await this.lookAtOne(name);
       if (seen.kind === "unanswered") return seen;
       // The start itself reports a unit that cannot be loaded.
       if (seen.kind !== "seen" || seen.state.phase === "up") continue;
-      if (guardOf(seen.state, readDropIn) === "closed") return { ...event, skipped: seen.state.id };
-      for (const next of [...seen.state.required, ...seen.state.parts]) pulled.add(next);
+      const { state } = seen;
+      if (guardOf(state, readDropIn) !== "closed")
+        for (const next of [...state.required, ...state.parts]) pulled.add(next);
+      // Any other unit loses no data by coming later, and two may require each other.
+      else if (state.id.endsWith(".mount")) return { ...event, skipped: state.id };
     }
     return event;
   }

@@ -46,7 +46,7 @@ export interface UnitSeen {
   /** Processes that are left although systemd has given up on them. */
   readonly survivors: number;
   readonly timer?: TimerSeen;
-  /** Before a start: a unit that it requires, and whose guard is closed. */
+  /** Before a start: a mount that it requires, and whose guard is closed. */
   readonly skipped?: string;
 }
 

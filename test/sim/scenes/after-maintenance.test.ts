@@ -357,6 +357,45 @@ test("a probe that fails on a node that leaves in maintenance has no consequence
   expect(stage.world.power.calls).toEqual([]);
 });
 
+/** Lets the monitors of db on server8 end with this code. */
+function breakOn8({ world: { agents } }: Stage, rc: number): void {
+  agents.exitOf = ({ resource, action, environment }, usual) => {
+    const isThere = environment.OCF_RESKEY_CRM_meta_on_node === "server8";
+    return resource === "db" && action === "monitor" && isThere ? rc : usual;
+  };
+}
+
+test.each([1, 6].flatMap((rc) => WAYS.slice(0, 4).map(([way, on, off]) => [rc, way, on, off])))(
+  "a probe that ends with %d on a passive node disturbs nothing after the maintenance of %s",
+  (rc, _, on, off) => {
+    const stage = Stage.open(BASE);
+    const shown = stage.status("server6");
+    step(stage, on);
+    breakOn8(stage, rc);
+    const actions = actionsOn(stage);
+    step(stage, off);
+    stage.pass(30);
+    expect(actions.sort()).toEqual(["probe 6", "probe 7", "probe 8"]);
+    expect(stage.status("server6")).toBe(shown);
+  },
+);
+
+test.each([HOME, "location home db -inf: server7"])(
+  "after such a probe, a service that was moved there is stopped before it starts: %s",
+  (line) => {
+    const stage = Stage.open(`${BASE}\nlocation last db -500: server8`);
+    step(stage, ON);
+    moveByHand(stage, 7, 8);
+    step(stage, configuring(line));
+    breakOn8(stage, 1);
+    const actions = actionsOn(stage);
+    step(stage, OFF);
+    stage.pass(30);
+    expect(actions.filter((one) => /^(start|stop 8)/.test(one))[0]).toBe("stop 8");
+    expect(stage.hostsOf("db")).toMatch(/^server[67]$/);
+  },
+);
+
 test("nothing starts without what it needs, if that was stopped by hand", () => {
   const disk = "primitive disk ocf:pacemaker:Dummy op monitor interval=2s\ngroup shop disk db";
   const stopped = db().replace("meta", "meta target-role=Stopped");

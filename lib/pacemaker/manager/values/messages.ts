@@ -160,6 +160,8 @@ export const messageSchemas = [
     aheadMs: maybe(integer),
     /** The real end of a stop that has outlasted its `stop-wait`. Its plan has gone on already. */
     isForeseen: maybe(flag),
+    /** A probe after a maintenance has failed, and the history stays as it was (decisions/doubts/excused-probes.ts). */
+    isExcused: maybe(flag),
     body: text,
   }),
 

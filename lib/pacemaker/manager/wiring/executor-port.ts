@@ -47,6 +47,8 @@ export function executorPort(
         remote ?? context.self.uname,
         !context.options.concurrentTransitions,
       ),
+    mayExcuse: (resource) =>
+      parts.controller.doubts.unmanaged.mayExcuse(resource, remote ?? context.self.id),
     isMixed: () => hasNodeBefore08(context.doc),
     publish: () => parts.publish(),
     result: (operation, outcome, onFail, update) => {
@@ -69,6 +71,7 @@ export function executorPort(
         clockZero: context.clock.agreed(0),
         ...(outcome.aheadMs !== undefined && { aheadMs: outcome.aheadMs }),
         ...(outcome.endsWithinMs === 0 && outcome.rc === Exit.ok && { isForeseen: true }),
+        ...(outcome.isExcused && { isExcused: true }),
         body: writeXml(update, { indent: false }),
       };
       context.multicast(result);

@@ -19,6 +19,7 @@ import {
   effectiveRc,
   foundActive,
   isProbe,
+  probes,
 } from "../../members/operations/history.ts";
 import type { NodeStanding, Standings } from "../../members/standings/standings.ts";
 import { Claims } from "../../replication/claims/claims.ts";
@@ -118,7 +119,7 @@ export class Doubts {
     const { resource } = operation;
     const { claims, standings } = this;
     this.migrations.began(operation, node.uname);
-    this.unmanaged.instructed(operation, node);
+    this.unmanaged.instructed(operation, node, this.migrations.concerns(resource));
     claims.instructed(operation, node);
     if (operation.operation === "start")
       for (const lost of standings.givingUp(resource)) claims.takeOver(lost, resource);
@@ -131,6 +132,7 @@ export class Doubts {
     this.claims.answered(node, result);
     if (foundActive(result)) this.unmanaged.found(result.resource, node);
     const { resource, operation, status } = result;
+    if (probes(result)) this.unmanaged.probed(resource, node.id, result.isExcused === true);
     const rc = operation === "monitor" && status === OpStatus.done && effectiveRc(result.rc);
     if (rc === Exit.ok || rc === Exit.promoted) {
       const copy = { resource, nodeId: node.id, isPromoted: rc === Exit.promoted };

@@ -245,6 +245,11 @@ export class Migrations {
     );
   }
 
+  /** Returns whether a migration of this resource may have left something behind. */
+  concerns(resource: string): boolean {
+    return this.all.some((one) => one.resource === resource);
+  }
+
   /** The target of a migration has not been asked yet. */
   get isAnyUnasked(): boolean {
     return this.all.some(({ proof }) => proof === undefined);

@@ -20,7 +20,12 @@ import { leavesOf, topOf, withoutInstance } from "../../../status/tree.ts";
 import { allHistories } from "../../../status/unreached.ts";
 import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
-import { type AgentOperation, isRecorded, ranWith } from "../../members/operations/history.ts";
+import {
+  type AgentOperation,
+  isRecorded,
+  probes,
+  ranWith,
+} from "../../members/operations/history.ts";
 import type { Claims } from "../../replication/claims/claims.ts";
 import { hostOf, isInReach } from "../../replication/remote/state.ts";
 import { isBefore08 } from "../../values/gates.ts";
@@ -35,6 +40,7 @@ import {
   switchesIn,
 } from "../../values/status-section.ts";
 import type { Doubt } from "./doubt.ts";
+import { ExcusedProbes } from "./excused-probes.ts";
 import { FoundCopies, type FoundCopy } from "./found-copies.ts";
 import { allowedCopies, allowedPrimaries, hasOpenFailure, isRunning } from "./running-copies.ts";
 
@@ -68,6 +74,7 @@ export class Unmanaged {
   private readonly copies = new FoundCopies(({ resource, nodeId }) =>
     historyIn(nodeState(this.context.doc, nodeId), resource),
   );
+  private readonly excused = new ExcusedProbes();
   /** The nodes in maintenance. */
   private nodes: readonly NodeName[] = [];
   /** The settings from which those follow. */
@@ -131,6 +138,7 @@ export class Unmanaged {
     for (const id of ids) {
       own.add(id);
       this.copies.forget(id);
+      this.excused.forget(nodeId, id);
     }
   }
 
@@ -175,8 +183,11 @@ export class Unmanaged {
     return this.isManagedOn(resource, node) || asksToShutDown(this.context.doc, node.id);
   }
 
-  /** A node carries out an instruction. Its result will replace what the history says. */
-  instructed(operation: AgentOperation, node: NodeName): void {
+  /**
+   * A node carries out an instruction. Its result will replace what the history says.
+   * @param isInMigration the resource may be arriving there
+   */
+  instructed(operation: AgentOperation, node: NodeName, isInMigration: boolean): void {
     const { resource } = operation;
     const own = this.outdated.get(node.id);
     const marks = [resource, asPrimary(resource)];
@@ -184,7 +195,12 @@ export class Unmanaged {
     this.update();
     // A monitor for the role Stopped does not hold up a start.
     const isAnswer = operation.intervalMs === 0 || this.claims.on(node.id).has(resource);
-    if (isAnswer && this.isDue(resource, node)) for (const one of marks) own!.delete(one);
+    if (!isAnswer || !this.isDue(resource, node)) return;
+    for (const one of marks) own!.delete(one);
+    const isFirst = this.excused.stageOf(node.id, resource) === undefined;
+    const isIdle = !isInMigration && !this.claims.on(node.id).has(resource);
+    if (probes(operation) && isFirst && isIdle) this.excused.set(node.id, resource, "asked");
+    else this.excused.forget(node.id, resource);
   }
 
   /**
@@ -229,6 +245,9 @@ export class Unmanaged {
         if (history === undefined || !this.isDue(resource, node)) return [];
         const isManaged = this.isManagedOn(resource, node);
         const doubt: Doubt = { cause: "was-unmanaged", node, resource };
+        const others =
+          this.excused.stageOf(node.id, resource) === "excused" ? this.toFind(resource) : [];
+        if (others.length > 0) return mustStop ? [] : others;
         if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
         if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
         // The probe would replace the entry of a failure that the cluster has yet to act on, or that blocks the resource.
@@ -242,7 +261,10 @@ export class Unmanaged {
         return isReliedOn && keepsHistory ? [doubt] : [];
       });
     });
-    return [...ofHistories, ...(mustStop ? [] : this.toFind(unasked))];
+    const unproven = (mustStop ? [] : unasked).flatMap(({ id }) =>
+      Object.values(this.unprovenOn(id)).flat(),
+    );
+    return [...ofHistories, ...[...new Set(unproven)].flatMap((id) => this.toFind(id))];
   }
 
   /** Returns what somebody may have started or promoted on a node by hand, and what would have to be probed there first. */
@@ -267,21 +289,18 @@ export class Unmanaged {
     };
   }
 
-  /** Returns the probes of the running copies of what may have been moved to these nodes. */
-  private toFind(unasked: readonly NodeName[]): readonly Doubt[] {
-    const ids = new Set(unasked.flatMap(({ id }) => Object.values(this.unprovenOn(id)).flat()));
-    return (ids.size > 0 ? nodeStates(this.context.doc) : []).flatMap((state) => {
-      const node = nameIn(state);
-      if (!this.isInReach(node) || !this.keepsHistory(node)) return [];
-      return [...ids].flatMap((resource): readonly Doubt[] => {
-        const history = historyIn(state, resource);
-        const isDue =
-          isRunning(history) &&
-          !hasOpenFailure(history) &&
-          this.isManagedOn(resource, node) &&
-          !this.copies.has(resource, node.id);
-        return isDue ? [{ cause: "was-unmanaged", node, resource }] : [];
-      });
+  /** Returns the probes of the running copies that have not been found since the maintenance. */
+  private toFind(resource: string): readonly Doubt[] {
+    return nodeStates(this.context.doc).flatMap((state): readonly Doubt[] => {
+      const [node, history] = [nameIn(state), historyIn(state, resource)];
+      const isDue =
+        isRunning(history) &&
+        !hasOpenFailure(history) &&
+        this.isInReach(node) &&
+        this.keepsHistory(node) &&
+        this.isManagedOn(resource, node) &&
+        !this.copies.has(resource, node.id);
+      return isDue ? [{ cause: "was-unmanaged", node, resource }] : [];
     });
   }
 
@@ -291,23 +310,51 @@ export class Unmanaged {
    */
   monitored(copy: FoundCopy, unasked: readonly NodeName[]): void {
     const { resource, nodeId } = copy;
-    const configured = unasked.length > 0 && this.configured;
+    const excused = this.excused.nodesOf(resource);
+    const configured = unasked.length + excused.length > 0 && this.configured;
     const primitive = configured && servicesIn(configured).get(resource);
     // A monitor that has begun in the maintenance proves nothing.
     if (!configured || !primitive || this.outdated.get(nodeId)?.has(resource)) return;
     this.copies.add(copy);
+    const hasCopies = this.copies.hasAllCopies(resource, primitive);
+    const hasPrimaries = this.copies.hasAllPrimaries(resource, primitive);
+    const end = (id: string, marks: readonly string[]): void => {
+      for (const one of marks) this.outdated.get(id)!.delete(one);
+      if (marks.length > 0) this.trigger(`${resource} has not been moved`);
+    };
+    for (const id of hasCopies && (hasPrimaries || !topOf(primitive).promotable) ? excused : []) {
+      this.excused.forget(id, resource);
+      end(id, [resource]);
+    }
     const isOfClone = (id: string): boolean => withoutInstance(id) === withoutInstance(resource);
     for (const { id } of unasked) {
       const { started, promoted } = this.unprovenOn(id);
-      const ended = [
-        ...started.filter((one) => one === resource && this.copies.hasAllCopies(one, primitive)),
-        ...promoted
-          .filter((one) => isOfClone(one) && this.copies.hasAllPrimaries(one, primitive))
-          .map(asPrimary),
-      ];
-      for (const one of ended) this.outdated.get(id)!.delete(one);
-      if (ended.length > 0) this.trigger(`${resource} has not been moved`);
+      end(id, [
+        ...started.filter((one) => one === resource && hasCopies),
+        ...promoted.filter((one) => isOfClone(one) && hasPrimaries).map(asPrimary),
+      ]);
     }
+  }
+
+  /** Returns whether the failure of the probe that runs on a node can wait until the other nodes have been asked. */
+  mayExcuse(resource: string, nodeId: string): boolean {
+    const mayRun = (state: XmlElement): boolean => {
+      const history = idOf(state) === nodeId ? undefined : historyIn(state, resource);
+      return (
+        history !== undefined && !isKnownDown(history) && this.claims.on(idOf(state)).has(resource)
+      );
+    };
+    const isAsked = this.excused.stageOf(nodeId, resource) === "asked";
+    return isAsked && nodeStates(this.context.doc).some(mayRun);
+  }
+
+  /** A probe has ended. One whose failure was excused has proved nothing. */
+  probed(resource: string, nodeId: string, isExcused: boolean): void {
+    this.excused.forget(nodeId, resource);
+    if (!isExcused) return;
+    this.add(nodeId, [resource]);
+    this.excused.set(nodeId, resource, "excused");
+    this.trigger(`Failed probe of ${resource}`);
   }
 
   /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */

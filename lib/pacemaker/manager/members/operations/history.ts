@@ -57,6 +57,8 @@ export interface Outcome extends AgentResult {
   readonly endsWithinMs?: number;
   /** Of a probe that has brought no news: the history with the entry that it has replaced, which is recorded again. */
   readonly confirms?: XmlElement;
+  /** That probe has failed, which counts only if the resource is not found elsewhere. */
+  readonly isExcused?: true;
 }
 
 export function isProbe(action: GraphAction): boolean {

@@ -31,6 +31,8 @@ export interface ExecutorPort {
   mustStop(): boolean;
   /** Returns a clause about a recovery that waits for the operation of this resource; undefined if there is none. */
   heldUpRecovery(resource: string): string | undefined;
+  /** Returns whether the failure of a probe after a maintenance can wait until the other nodes have been asked. */
+  mayExcuse(resource: string): boolean;
   /** A node runs the latest release, which keeps no records of timers. */
   isMixed(): boolean;
 }

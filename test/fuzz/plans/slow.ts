@@ -127,7 +127,10 @@ export function faultsOf(shape: Shape, size: number): readonly string[] {
   const small = lifeOf(shape, size);
   if (small.work > MOST_WORK) return small.faults;
   const large = lifeOf(shape, 2 * size);
-  const isSlow = large.work > Math.max(LITTLE_WORK, MOST_GROWTH * small.work);
+  // The chains of colocations double until `limits.colocationChains`, as in Pacemaker. Only what grows beyond that is a fault.
+  const goesOn = (): boolean =>
+    large.work > MOST_WORK || lifeOf(shape, 4 * size).work > MOST_GROWTH * large.work;
+  const isSlow = large.work > Math.max(LITTLE_WORK, MOST_GROWTH * small.work) && goesOn();
   const growth = `slow: ${small.work} steps for ${size} resources, ${large.work} for twice as many`;
   return [...(isSlow ? [growth] : []), ...small.faults, ...large.faults];
 }

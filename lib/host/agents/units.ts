@@ -234,8 +234,8 @@ export class UnitRunner {
       const { state } = seen;
       if (guardOf(state, readDropIn) !== "closed")
         for (const next of [...state.required, ...state.parts]) pulled.add(next);
-      // Any other unit loses no data by coming later, and two may require each other.
-      else if (state.id.endsWith(".mount")) return { ...event, skipped: state.id };
+      // A service may come later in the same group, and two may require each other.
+      else if (/\.(auto)?mount$/.test(state.id)) return { ...event, skipped: state.id };
     }
     return event;
   }

@@ -357,11 +357,11 @@ test("a probe that fails on a node that leaves in maintenance has no consequence
   expect(stage.world.power.calls).toEqual([]);
 });
 
-/** Lets the monitors of db on server8 end with this code. */
-function breakOn8({ world: { agents } }: Stage, rc: number): void {
+/** Lets the monitors of a resource on server8 end with this code. */
+function breakOn8({ world: { agents } }: Stage, rc: number, id = "db"): void {
   agents.exitOf = ({ resource, action, environment }, usual) => {
     const isThere = environment.OCF_RESKEY_CRM_meta_on_node === "server8";
-    return resource === "db" && action === "monitor" && isThere ? rc : usual;
+    return resource === id && action === "monitor" && isThere ? rc : usual;
   };
 }
 
@@ -375,26 +375,52 @@ test.each([1, 6].flatMap((rc) => WAYS.slice(0, 4).map(([way, on, off]) => [rc, w
     const actions = actionsOn(stage);
     step(stage, off);
     stage.pass(30);
-    expect(actions.sort()).toEqual(["probe 6", "probe 7", "probe 8"]);
+    expect(actions.sort()).toEqual(["probe 6", "probe 7", "probe 8", "probe 8"]);
     expect(stage.status("server6")).toBe(shown);
   },
 );
 
-test.each([HOME, "location home db -inf: server7"])(
-  "after such a probe, a service that was moved there is stopped before it starts: %s",
-  (line) => {
-    const stage = Stage.open(`${BASE}\nlocation last db -500: server8`);
-    step(stage, ON);
-    moveByHand(stage, 7, 8);
-    step(stage, configuring(line));
-    breakOn8(stage, 1);
-    const actions = actionsOn(stage);
-    step(stage, OFF);
-    stage.pass(30);
-    expect(actions.filter((one) => /^(start|stop 8)/.test(one))[0]).toBe("stop 8");
-    expect(stage.hostsOf("db")).toMatch(/^server[67]$/);
-  },
-);
+test("nor does it disturb a clone that is banned from that node", () => {
+  const clone = "primitive c1 ocf:pacemaker:Dummy op monitor interval=2s\nclone all c1";
+  const stage = Stage.open(`${DEVICE}\n${clone}\nlocation away all -inf: server8`);
+  step(stage, ON);
+  breakOn8(stage, 6, "c1");
+  step(stage, OFF);
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
+test("a second copy is found although its first probe fails", () => {
+  const stage = Stage.open(BASE);
+  const { agents } = stage.world;
+  step(stage, ON);
+  agents.running.get("db").add(8);
+  let probes = 0;
+  agents.exitOf = ({ resource, action, environment }, usual) => {
+    const isThere = resource === "db" && environment.OCF_RESKEY_CRM_meta_on_node === "server8";
+    return isThere && action === "monitor" && probes++ === 0 ? 1 : usual;
+  };
+  OFF(stage);
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toMatch(/^server\d$/);
+});
+
+test.each([
+  HOME,
+  "location home db -inf: server7",
+  "location home db resource-discovery=never -inf: server7",
+])("after such a probe, a service that was moved there is stopped before it starts: %s", (line) => {
+  const stage = Stage.open(`${BASE}\nlocation last db -500: server8`);
+  step(stage, ON);
+  moveByHand(stage, 7, 8);
+  step(stage, configuring(line));
+  breakOn8(stage, 1);
+  const actions = actionsOn(stage);
+  step(stage, OFF);
+  stage.pass(30);
+  expect(actions.filter((one) => /^(start|stop 8)/.test(one))[0]).toBe("stop 8");
+  expect(stage.hostsOf("db")).toMatch(/^server[67]$/);
+});
 
 test("nothing starts without what it needs, if that was stopped by hand", () => {
   const disk = "primitive disk ocf:pacemaker:Dummy op monitor interval=2s\ngroup shop disk db";

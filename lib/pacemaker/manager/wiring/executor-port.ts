@@ -52,7 +52,7 @@ export function executorPort(
     isMixed: () => hasNodeBefore08(context.doc),
     publish: () => parts.publish(),
     result: (operation, outcome, onFail, update) => {
-      if (!outcome.endsWithinMs)
+      if (!outcome.endsWithinMs && !outcome.isExcused)
         announce(parts, { ...operation, nodeName: remote ?? operation.nodeName }, outcome);
       if (operation.key === "") return;
       const result: Result = {

@@ -3,8 +3,11 @@
  * failure counts only if the resource is then not found elsewhere (BEHAVIOUR.md "After maintenance").
  */
 
-/** "asked": its failure would be excused. "excused": that has happened, so the next one counts. */
-type Stage = "asked" | "excused";
+/**
+ * "asked": the failure of its first probe would be excused. "excused": that has happened, and the next one counts unless all copies are
+ * found. "found": they were, so the node is probed once more, for a further copy, and may fail again.
+ */
+type Stage = "asked" | "excused" | "found";
 
 export class ExcusedProbes {
   /** By the CIB id of the node, and then by resource. */

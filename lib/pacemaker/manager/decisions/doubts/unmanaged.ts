@@ -197,10 +197,11 @@ export class Unmanaged {
     const isAnswer = operation.intervalMs === 0 || this.claims.on(node.id).has(resource);
     if (!isAnswer || !this.isDue(resource, node)) return;
     for (const one of marks) own!.delete(one);
-    const isFirst = this.excused.stageOf(node.id, resource) === undefined;
+    const stage = this.excused.stageOf(node.id, resource);
     const isIdle = !isInMigration && !this.claims.on(node.id).has(resource);
-    if (probes(operation) && isFirst && isIdle) this.excused.set(node.id, resource, "asked");
-    else this.excused.forget(node.id, resource);
+    if (!probes(operation) || !isIdle || stage === "excused")
+      this.excused.forget(node.id, resource);
+    else this.excused.set(node.id, resource, stage ?? "asked");
   }
 
   /**
@@ -291,6 +292,9 @@ export class Unmanaged {
 
   /** Returns the probes of the running copies that have not been found since the maintenance. */
   private toFind(resource: string): readonly Doubt[] {
+    const { configured } = this;
+    const primitive = configured && servicesIn(configured).get(resource);
+    if (configured === undefined || primitive === undefined) return [];
     return nodeStates(this.context.doc).flatMap((state): readonly Doubt[] => {
       const [node, history] = [nameIn(state), historyIn(state, resource)];
       const isDue =
@@ -299,6 +303,7 @@ export class Unmanaged {
         this.isInReach(node) &&
         this.keepsHistory(node) &&
         this.isManagedOn(resource, node) &&
+        isProbedOn(configured.status, primitive, node.uname) &&
         !this.copies.has(resource, node.id);
       return isDue ? [{ cause: "was-unmanaged", node, resource }] : [];
     });
@@ -318,21 +323,22 @@ export class Unmanaged {
     this.copies.add(copy);
     const hasCopies = this.copies.hasAllCopies(resource, primitive);
     const hasPrimaries = this.copies.hasAllPrimaries(resource, primitive);
-    const end = (id: string, marks: readonly string[]): void => {
-      for (const one of marks) this.outdated.get(id)!.delete(one);
-      if (marks.length > 0) this.trigger(`${resource} has not been moved`);
-    };
-    for (const id of hasCopies && (hasPrimaries || !topOf(primitive).promotable) ? excused : []) {
-      this.excused.forget(id, resource);
-      end(id, [resource]);
+    const { clone, promotable } = topOf(primitive);
+    // An instance that nobody sees is not one too many if each node may have one.
+    const hasRoom = !primitive.unique && (clone?.max ?? 0) >= configured.status.nodes.length;
+    for (const id of (hasCopies || hasRoom) && (hasPrimaries || !promotable) ? excused : []) {
+      this.excused.set(id, resource, "found");
+      this.trigger(`${resource} has not been moved`);
     }
     const isOfClone = (id: string): boolean => withoutInstance(id) === withoutInstance(resource);
     for (const { id } of unasked) {
       const { started, promoted } = this.unprovenOn(id);
-      end(id, [
+      const ended = [
         ...started.filter((one) => one === resource && hasCopies),
         ...promoted.filter((one) => isOfClone(one) && hasPrimaries).map(asPrimary),
-      ]);
+      ];
+      for (const one of ended) this.outdated.get(id)!.delete(one);
+      if (ended.length > 0) this.trigger(`${resource} has not been moved`);
     }
   }
 
@@ -344,14 +350,15 @@ export class Unmanaged {
         history !== undefined && !isKnownDown(history) && this.claims.on(idOf(state)).has(resource)
       );
     };
-    const isAsked = this.excused.stageOf(nodeId, resource) === "asked";
-    return isAsked && nodeStates(this.context.doc).some(mayRun);
+    const stage = this.excused.stageOf(nodeId, resource);
+    return stage === "found" || (stage === "asked" && nodeStates(this.context.doc).some(mayRun));
   }
 
   /** A probe has ended. One whose failure was excused has proved nothing. */
   probed(resource: string, nodeId: string, isExcused: boolean): void {
+    const isLast = this.excused.stageOf(nodeId, resource) === "found";
     this.excused.forget(nodeId, resource);
-    if (!isExcused) return;
+    if (!isExcused || isLast) return;
     this.add(nodeId, [resource]);
     this.excused.set(nodeId, resource, "excused");
     this.trigger(`Failed probe of ${resource}`);

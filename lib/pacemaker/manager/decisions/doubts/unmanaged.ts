@@ -248,7 +248,8 @@ export class Unmanaged {
         const doubt: Doubt = { cause: "was-unmanaged", node, resource };
         const others =
           this.excused.stageOf(node.id, resource) === "excused" ? this.toFind(resource) : [];
-        if (others.length > 0) return mustStop ? [] : others;
+        // A node that leaves cannot be asked afterwards.
+        if (others.length > 0 && !asksToShutDown(doc, node.id)) return mustStop ? [] : others;
         if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
         if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
         // The probe would replace the entry of a failure that the cluster has yet to act on, or that blocks the resource.
@@ -323,10 +324,9 @@ export class Unmanaged {
     this.copies.add(copy);
     const hasCopies = this.copies.hasAllCopies(resource, primitive);
     const hasPrimaries = this.copies.hasAllPrimaries(resource, primitive);
-    const { clone, promotable } = topOf(primitive);
-    // An instance that nobody sees is not one too many if each node may have one.
-    const hasRoom = !primitive.unique && (clone?.max ?? 0) >= configured.status.nodes.length;
-    for (const id of (hasCopies || hasRoom) && (hasPrimaries || !promotable) ? excused : []) {
+    const isInPlace =
+      (hasCopies || this.missesNone(resource)) && (hasPrimaries || !topOf(primitive).promotable);
+    for (const id of isInPlace ? excused : []) {
       this.excused.set(id, resource, "found");
       this.trigger(`${resource} has not been moved`);
     }
@@ -340,6 +340,17 @@ export class Unmanaged {
       for (const one of ended) this.outdated.get(id)!.delete(one);
       if (ended.length > 0) this.trigger(`${resource} has not been moved`);
     }
+  }
+
+  /** Returns whether all copies that the histories show were found, and none has failed, for a clone that has fewer than it may. */
+  private missesNone(resource: string): boolean {
+    return nodeStates(this.context.doc).every((state) => {
+      const history = historyIn(state, resource);
+      if (history === undefined) return true;
+      return (
+        !hasOpenFailure(history) && (isKnownDown(history) || this.copies.has(resource, idOf(state)))
+      );
+    });
   }
 
   /** Returns whether the failure of the probe that runs on a node can wait until the other nodes have been asked. */
@@ -359,7 +370,7 @@ export class Unmanaged {
     const isLast = this.excused.stageOf(nodeId, resource) === "found";
     this.excused.forget(nodeId, resource);
     if (!isExcused || isLast) return;
-    this.add(nodeId, [resource]);
+    this.mark(nodeId, [resource]);
     this.excused.set(nodeId, resource, "excused");
     this.trigger(`Failed probe of ${resource}`);
   }

@@ -48,6 +48,8 @@ export function withHistoryKept(
   if (isStillRunning || isLeaving) return kept;
   const isFailure = !isAnswer && !provesStopped({ ...operation, ...outcome });
   if (!isFailure || !isKnownDown(replaced) || !port.mayExcuse(resource)) return outcome;
+  // A controller with 0.7.0 would never ask again.
+  if (port.isMixed()) return outcome;
   const why = outcome.exitReason || `its agent returned ${outcome.rc}`;
   context.log(
     "warning",

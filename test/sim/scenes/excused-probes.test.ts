@@ -1,0 +1,99 @@
+/** The probes after a maintenance fail on server8 (lib/pacemaker/manager/decisions/doubts/excused-probes.ts). */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { isReleaseMissing } from "../../releases/build.ts";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { installBeside } from "../releases.ts";
+import { hang, NO_FENCING } from "./holding.ts";
+import { DEVICE, Stage } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+const DB = `primitive db ocf:pacemaker:Dummy op monitor interval=2s
+location home db 100: server7`;
+const LED = `primitive p1 ocf:pacemaker:Stateful op monitor interval=2s role=Promoted op monitor interval=3s role=Unpromoted
+clone led p1 meta promotable=true resource-stickiness=100 clone-max=2
+location lead led rule role=Promoted 10: defined #uname
+location first led role=Promoted 20: server7
+location one led 50: server6
+location other led 50: server7`;
+const CLONE = "primitive c1 ocf:pacemaker:Dummy op monitor interval=2s\nclone all c1";
+
+/** Begins a maintenance, and ends it after `byHand` with a broken monitor on server8. @param slowMs of the monitors, by node */
+function maintain(stage: Stage, id: string, rc: number, byHand = () => {}, slowMs = {}): void {
+  const { agents } = stage.world;
+  stage.configure("property maintenance-mode=true");
+  stage.pass(5);
+  byHand();
+  stage.pass(5);
+  const isMonitor = ({ resource, action }) => resource === id && action === "monitor";
+  agents.exitOf = (run, usual) =>
+    isMonitor(run) && run.environment.OCF_RESKEY_CRM_meta_on_node === "server8" ? rc : usual;
+  agents.durationOf = (run, node) => (isMonitor(run) ? slowMs[node] : undefined);
+  stage.configure("property maintenance-mode=false");
+  stage.pass(1);
+}
+
+function move({ world }: Stage, id: string, from: number): void {
+  world.agents.die(world.now, from, id);
+  world.agents.startByHand(8, id);
+}
+
+test("nothing is promoted if that node loses its manager before the second probe", () => {
+  const stage = Stage.open(`${NO_FENCING}\n${LED}\nop_defaults timeout=120s`);
+  const { agents } = stage.world;
+  const switchOver = () => {
+    agents.die(stage.world.now, 7, "p1");
+    agents.startByHand(7, "p1");
+    agents.startByHand(8, "p1", true);
+  };
+  maintain(stage, "p1", 1, switchOver, { 7: 55_000 });
+  agents.durationOf = undefined;
+  hang(stage, "server8", 6_000_000);
+  stage.pass(100);
+  expect(agents.promotedOn("p1")).toEqual([8]);
+});
+
+test("that node is asked again before it leaves, although the old place is a guest that stops", () => {
+  const guest = "primitive box ocf:pacemaker:Dummy meta remote-node=far";
+  const places = "location host box 500: server6\nlocation inside db 500: far";
+  const stage = Stage.open(`${DEVICE}\n${guest}\n${DB}\n${places}`, { remoteHosts: ["far"] });
+  const byHand = () => {
+    move(stage, "db", 500);
+    stage.configure(`${guest} target-role=Stopped`);
+  };
+  maintain(stage, "db", 1, byHand, { 8: 2000 });
+  stage.world.terminate(stage.node("server8"));
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toBe("server7");
+});
+
+test.skipIf(isReleaseMissing("failed probes beside the latest release"))(
+  "nothing is excused beside the latest release, which may become the controller",
+  () => {
+    const stage = new Stage({}, 1);
+    installBeside(stage.world, ["server7"]);
+    stage.start("server6", "server7", "server8");
+    stage.pass(6);
+    stage.configure(`${DEVICE}\n${DB}`);
+    stage.pass(10);
+    maintain(stage, "db", 1);
+    stage.pass(10);
+    expect(stage.status("server6")).toMatch(/db probe on server8/);
+  },
+);
+
+test("an instance that was moved there against a ban is stopped", () => {
+  const stage = Stage.open(`${DEVICE}\n${CLONE}\nlocation away all -inf: server8`);
+  maintain(stage, "c1", 1, () => move(stage, "c1", 7));
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
+test.failing("A broken agent on a passive node can stop a service when a maintenance ends", () => {
+  const stage = Stage.open(
+    `${DEVICE}\n${DB}\nlocation never db resource-discovery=never 1: server7`,
+  );
+  maintain(stage, "db", 6);
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toBe("server7");
+});

@@ -84,10 +84,13 @@ export function masker(
     isSecret(/<nvpair [^>]*\bname="([^"]*)"/.exec(block)?.[1] ?? "", "?")
       ? block.replace(/(<change-attr name="value"[^>]*\svalue=)"[^"]*"/g, `$1"${SECRET_MASK}"`)
       : block;
+  // The scheduler's inputs and the copies of all hosts repeat most tags.
+  const tags = new Map<string, string>();
+  const between = (part: string): string => (/^\/?>\s*$/.test(part) ? part : plain(part));
   const mixed = (text: string) =>
     text
       .split(TAG)
-      .map((part, at) => (at % 2 === 0 ? plain(part) : tag(part)))
+      .map((part, at) => (at % 2 === 0 ? between(part) : tags.getOrInsertComputed(part, tag)))
       .join("");
   // Comments are masked separately, so that a password at the end of one does not swallow the `-->`.
   return (text) =>

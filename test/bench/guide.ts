@@ -80,7 +80,7 @@ const CHANGING: readonly Command[] = [
   { text: "quorate service test s0", rounds: 1 },
   { text: "quorate apply --yes /tmp/backup.crm" },
   { text: "quorate rekey", rounds: 1 },
-  { text: "quorate failover 3s", rounds: 1 },
+  { text: "quorate failover 30s", rounds: 1 },
   { text: "quorate maintain -- true", rounds: 1 },
 ];
 

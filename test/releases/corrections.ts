@@ -518,7 +518,6 @@ export const CORRECTIONS: readonly Correction[] = [
     file: "lib/features/rehearse/examples.test.ts",
     tests: [
       "flawed/slow-order: the advice names the flaw and nothing else, and its commands mend it",
-      "flawed/moves-back: the advice names the flaw and nothing else, and its commands mend it",
     ],
     reason:
       "The advice is the same, but has other seconds, since the simulated ring has the timers of a new cluster.",

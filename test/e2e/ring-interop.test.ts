@@ -125,8 +125,11 @@ for (const [row, { transport, kinds, losses, lossy = false }] of cases.entries()
 
       const expectSame = (results: readonly string[], messages: number) => {
         const first = JSON.parse(results[0] ?? "{}");
-        expect(first).toMatchObject({ received: messages * kinds.length, inOrder: true });
-        for (const result of results) expect(JSON.parse(result)).toEqual(first);
+        expect(first, hosts.logs()).toMatchObject({
+          received: messages * kinds.length,
+          inOrder: true,
+        });
+        for (const result of results) expect(JSON.parse(result), hosts.logs()).toEqual(first);
       };
 
       const expectExchange = async (percent: number) => {

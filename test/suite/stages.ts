@@ -81,18 +81,22 @@ const FIRST_SCENES = ["deleted", "guards", "no-quorum", "partitions", "surplus"]
 
 /** The unit tests that take most of the time, by the ends of their paths. */
 const SLOW_UNITS = [
-  "apply/command/apply",
+  "agents/alerts",
+  "apply/command/(apply|services)",
+  "apply/round-trip",
   "cmd/crm/.*",
   "control/spelling",
   "control/verbs",
   "corosync/corosync",
-  "crm/round-trip",
+  "crm/(concurrent|round-trip)",
+  "findings/mistakes/examples",
   "known-bugs/.*",
   "manager/replication/cib/durable",
   "manager/wiring/ipc/access",
   "rehearse/.*",
-  "service/command/(second-day|verbs)",
+  "service/command/(advice|second-day|service|timer-jobs|verbs|without-address)",
   "suite/routine",
+  "web/backend/(guesses|live-state)",
 ];
 
 export const STAGES: readonly Stage[] = [
@@ -208,6 +212,7 @@ export const STAGES: readonly Stage[] = [
     name: "unit: slow ones",
     suite: "rest",
     files: new RegExp(`(^|/)(${SLOW_UNITS.join("|")})\\.test\\.`),
+    packages: ["curl", "openssl"],
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
   unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),

@@ -100,6 +100,11 @@ export function parseOperation(xml: XmlElement): Operation {
   };
 }
 
+/** Returns whether an entry is that of either half of a live migration. */
+export function isMigration(entry: XmlElement): boolean {
+  return attr(entry, "operation")?.startsWith("migrate_") === true;
+}
+
 /** Compares the age of two operations, one of which has no call id yet, by their transitions. */
 function comparePending(a: Operation, b: Operation): number {
   const left = parseMagic(attr(a.xml, "transition-magic"));

@@ -12,7 +12,7 @@ import {
 } from "../../base/xml/node.ts";
 import { type CibDoc, sectionOf, withSection } from "../cib/document.ts";
 import { primitivesNamed } from "./dependencies.ts";
-import { OpStatus, parseOperation } from "./history.ts";
+import { isMigration, OpStatus, parseOperation } from "./history.ts";
 import { contextOf } from "./nvsets.ts";
 import { defineOperation, intervalOf, operationsOf } from "./operations.ts";
 import { isProbe } from "./results.ts";
@@ -64,8 +64,6 @@ function hasFoundNothing({ children: [entry, other] }: XmlElement): boolean {
 
 /** Most histories of a large cluster are such probes, and each member has to read the status before a lost node can be fenced. */
 function withoutEmptyProbes(root: XmlElement): XmlElement {
-  const isMigration = (entry: XmlElement): boolean =>
-    attr(entry, "operation")?.startsWith("migrate_") === true;
   const states = sectionOf(root, "status")?.children ?? [];
   // Such a probe can show that a migration is over.
   if (states.some((state) => historiesOf(state).some((one) => one.children.some(isMigration))))

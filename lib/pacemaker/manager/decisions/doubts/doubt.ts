@@ -14,9 +14,8 @@ import {
 } from "../../../../base/xml/node.ts";
 import type { CibDoc } from "../../../cib/document.ts";
 import { MUST_PROBE, PROBE_AGAIN } from "../../../status/activity.ts";
-import { OpStatus } from "../../../status/history.ts";
+import { isMigration, OpStatus } from "../../../status/history.ts";
 import type { HoldReason } from "../../../status/holds.ts";
-import { isMigration } from "../../members/operations/history.ts";
 import { type NodeName, withLrm, withTransient } from "../../values/status-section.ts";
 
 export interface Doubt {

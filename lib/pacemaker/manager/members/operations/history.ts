@@ -254,11 +254,6 @@ export function afterEarlierRuns(outcome: Outcome, history: XmlElement | undefin
   return { ...outcome, changed: Math.max(outcome.changed, ...earliest) };
 }
 
-/** Returns whether an entry is that of either half of a live migration. */
-export function isMigration(entry: XmlElement): boolean {
-  return attr(entry, "operation")?.startsWith("migrate_") === true;
-}
-
 /** Returns whether an operation leaves a history entry. */
 export function isRecorded(operation: string): boolean {
   return !["cancel", "delete", "notify", "meta-data"].includes(operation);

@@ -10,7 +10,7 @@ import { HOOK_OCCASION, MAY_PUT_BACK } from "../../../../base/fitness.ts";
 import { withoutOutput } from "../../../../base/program-output.ts";
 import { sameXml } from "../../../../base/xml/diff.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
-import { OpStatus } from "../../../status/history.ts";
+import { isMigration, OpStatus } from "../../../status/history.ts";
 import { isConnection } from "../../../status/nodes.ts";
 import { stoppingUntil } from "../../../status/overdue-stops.ts";
 import { isKnownDown, provesStopped } from "../../members/activity.ts";
@@ -21,7 +21,6 @@ import {
   afterEarlierRuns,
   foundActive,
   historyUpdate,
-  isMigration,
   isRecorded,
   keyOutsidePlans,
   type Outcome,

@@ -125,11 +125,12 @@ for (const [row, { transport, kinds, losses, lossy = false }] of cases.entries()
 
       const expectSame = (results: readonly string[], messages: number) => {
         const first = JSON.parse(results[0] ?? "{}");
-        expect(first, hosts.logs()).toMatchObject({
+        const logs = hosts.logs();
+        expect(first, logs).toMatchObject({
           received: messages * kinds.length,
           inOrder: true,
         });
-        for (const result of results) expect(JSON.parse(result), hosts.logs()).toEqual(first);
+        for (const result of results) expect(JSON.parse(result), logs).toEqual(first);
       };
 
       const expectExchange = async (percent: number) => {

@@ -34,3 +34,18 @@ test.each([6, 7])("a slow start on server%d does not change which node survives"
   expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
   expect(stage.hostsOf("db")).toBe("server6");
 });
+
+test.each([9, 10, 11, 15])("a list that takes %d s does not change which node survives", (s) => {
+  const stage = Stage.open("", { nodes: 2, isTwoNode: true });
+  const { world } = stage;
+  // The switch acts two seconds after an agent has reached it, even if that agent's host is off by then.
+  world.power.relay = (call, from, pass) => {
+    const delays = { list: from === "server6" ? 1000 * s : 0, reboot: 2000 };
+    world.after(delays[call.action] ?? 0, () => pass(call));
+  };
+  stage.configure(DEVICE);
+  stage.pass(90);
+  world.network.partition(new Set([6]), new Set([7]));
+  stage.pass(30);
+  expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
+});

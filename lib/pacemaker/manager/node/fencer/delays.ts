@@ -108,11 +108,15 @@ export class Delays {
   }
 
   /** Returns whether the target is the lost peer in a two-node cluster, which may be trying to fence us. */
-  private isDuel(target: string): boolean {
-    const { context, membership } = this;
+  isDuel(target: string): boolean {
+    const { membership } = this;
     const targetId = membership.nodeIdOf(target);
-    if (targetId === undefined || context.votes.expectedVotes !== 2) return false;
+    if (targetId === undefined || !this.isPair) return false;
     return !membership.ringMembers.includes(targetId);
+  }
+
+  get isPair(): boolean {
+    return this.context.votes.expectedVotes === 2;
   }
 
   /** Returns the devices in the order of their use against a node, and whether levels give them one. */

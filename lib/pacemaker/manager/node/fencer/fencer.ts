@@ -158,11 +158,14 @@ export class Fencer {
     this.context.multicast({ kind: "fence-recall", label: this.membership.label, id });
   }
 
-  /** Reads the meta-data of the agents soon after the configuration has changed, because every second counts when a node is lost. */
+  /** Reads the agents' meta-data, and in a pair their lists, soon after the configuration has changed: every second counts when a node is lost. */
   prepare(): void {
     if (this.context.isSet("fence-devices") || !this.devices.isOutdated) return;
     this.context.after("fence-devices", PREPARATION_MS, () => {
-      for (const device of this.devices.all) this.calls.whenKnown(device, () => {});
+      for (const device of this.devices.all)
+        this.calls.whenKnown(device, () => {
+          if (this.delays.isPair) this.reach.prepare(device, this.timeoutMs);
+        });
     });
   }
 
@@ -316,7 +319,8 @@ export class Fencer {
     const byWaiting = this.selfFencing.offer(operation);
     const found: Offer[] = byWaiting === undefined ? [] : [byWaiting];
     const { timeoutMs, mayUseTarget: isSelfAllowed } = ask;
-    const question = { target, action, timeoutMs, isSelfAllowed };
+    const isDuel = this.delays.isDuel(target);
+    const question = { target, action, timeoutMs, isSelfAllowed, isDuel };
     const send = (isComplete: boolean) => {
       const body = offersText({ offers: found, isComplete });
       this.context.multicast({ kind: "fence-offer", id, body });

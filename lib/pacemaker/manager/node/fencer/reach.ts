@@ -27,6 +27,8 @@ export interface Question {
   readonly timeoutMs: Millis;
   /** The node may fence itself. */
   readonly isSelfAllowed: boolean;
+  /** The target is the lost peer in a pair, so a slow answer can use up the delay that lets one of the two survive. */
+  readonly isDuel?: boolean;
 }
 
 type Then = (canFence: boolean) => void;
@@ -160,8 +162,25 @@ export class Reach {
     };
     // A list that hangs must not use up the time of every operation.
     const isSpared = mayAskStatus && isRecent(this.failedLists.get(device.id));
+    const read = (): void => this.readList(device, timeoutMs, answer);
     if (isRecent(this.lists.get(device.id)?.at) || isSpared) answer();
-    else this.readList(device, timeoutMs, answer);
+    // One status is quicker than a list of all machines, and a peer that can fence us is on.
+    else if (question.isDuel === true && hasStatus && names())
+      this.askStatus(device, question, (isOn) => (isOn ? then(true) : read()), [ON]);
+    else read();
+  }
+
+  /** Reads a device's first list in advance. It counts as old at once, so it only tells whose status is worth asking for. */
+  prepare(device: Device, timeoutMs: Millis): void {
+    if (this.checkOf(device) !== "dynamic-list" || this.lists.has(device.id)) return;
+    const awaited: HostList = { names: new Set(), at: -Infinity };
+    this.lists.set(device.id, awaited);
+    const call: Call = { device, action: "list", timeoutMs: device.timeoutMs("list", timeoutMs) };
+    this.calls.begin(call, ({ isDone, output }) => {
+      if (this.lists.get(device.id) !== awaited) return;
+      if (isDone) this.lists.set(device.id, { ...awaited, names: listedHosts(output) });
+      else this.lists.delete(device.id);
+    });
   }
 
   private readList(device: Device, timeoutMs: Millis, then: () => void): void {

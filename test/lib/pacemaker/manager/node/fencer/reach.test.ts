@@ -122,10 +122,27 @@ test.each([
   expect(actions(all.wait(60).ask())).toBe(expected);
 });
 
-test("the meta-data is read in advance, and the list is not", () => {
+test("with three nodes, the meta-data is read in advance, and the list is not", () => {
   const all = alone("", LIST);
   all.a.fencer.prepare();
   expect(all.wait(9).runs.map(({ action }) => action)).toEqual(["metadata"]);
+});
+
+test.each([
+  ["b", {}, "status reboot"],
+  ["b", { status: IS_OFF }, "status list reboot"],
+  ["b", { status: IS_OFF, list: { stdout: "a" } }, "status list"],
+  ["b", { status: { exit: 1 }, list: { stdout: "a" } }, "status list"],
+  ["a", {}, "list"],
+  ["a", { list: { stdout: "b" } }, "list reboot"],
+])("a pair reads the list %p in advance; then %j: %p", (stdout, later, expected) => {
+  const answers = { ...LIST, list: { stdout } };
+  const all = alone("", answers);
+  all.a.votes({ expectedVotes: 2 });
+  all.a.fencer.prepare();
+  expect(actions(all)).toBe("list");
+  Object.assign(answers, later);
+  expect(actions(all.ask({ target: "b" }).wait(20))).toBe(expected);
 });
 
 test("meta-data is read once; if that fails, again after a pause that doubles", () => {

@@ -1,8 +1,10 @@
 /** What a host answers to `quorate check standby`. Its manager runs this as a process of its own. */
 
+import type { HostInterfaces } from "../../../../agents/ocf/network/interfaces.ts";
 import { messageOf } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { parseIp } from "../../../base/ip-address.ts";
+import { lazy } from "../../../base/lazy.ts";
 import { withoutOutput } from "../../../base/program-output.ts";
 import { SECRET_PLACEHOLDER } from "../../../base/secrets.ts";
 import { isTrue } from "../../../base/truth.ts";
@@ -20,15 +22,12 @@ import { isInDirectory } from "../../../diagnosis/findings/mistakes/needs.ts";
 import type { ConfiguredService } from "../../../diagnosis/findings/mistakes/service.ts";
 import { ConfigSurvey } from "../../../diagnosis/findings/mistakes/survey.ts";
 import { agentCommand, agentUnit, isBuiltin } from "../../../host/agents/agent-command.ts";
+import { AgentTrials } from "../../../host/agents/trials.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import { readSecret } from "../../../host/secrets.ts";
 import { interfacesAround } from "../../../host/service-facts.ts";
 import type { Primitive } from "../../../pacemaker/cib/model.ts";
-import { OUR_FEATURE_SET } from "../../../pacemaker/cib/schema.ts";
-import { agentEnvironment } from "../../../pacemaker/manager/node/executor/environment.ts";
-import { agentResult } from "../../../pacemaker/manager/node/executor/exit-status.ts";
 import { devicesUsableBy } from "../../../pacemaker/manager/node/fencer/devices.ts";
-import { metaName } from "../../../pacemaker/scheduler/graph/meta.ts";
 import { contextOf } from "../../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../../pacemaker/status/parameters.ts";
 import type { NodeState, ResourceState } from "../../../pacemaker/status/state.ts";
@@ -37,17 +36,24 @@ import { localName } from "../../../tools/host/local-name.ts";
 import type { Prerequisite, StandbyFacts } from "../../../wire/standby-facts.ts";
 import { activeHosts, instancesOf, possibleHosts, providedPath } from "../standby/candidates.ts";
 import { mentionsInSetting, usualNeeds } from "../standby/mentions.ts";
+import { tryFencing } from "../system/fence-trial.ts";
 import { Inventory } from "../system/inventory.ts";
 import { ABSENT, destinationOf, digestOf, linkOf, statusOf, textOf } from "../system/looks.ts";
-import { AgentTrials, TRIAL_MS } from "../system/trials.ts";
 
 /** Parameters with directories that an agent makes for itself. */
 const SCRATCH = /^(\w*tmp_?dir|rundir|rpcpipefs_dir)$/;
 const ITSELF = { by: "" };
 
-/** A service on this host. */
-interface Subject {
+/** What all services on this host share. */
+interface ThisHost {
   readonly survey: ConfigSurvey;
+  readonly node: NodeState;
+  readonly trials: AgentTrials;
+  readonly interfaces: () => Promise<HostInterfaces>;
+}
+
+/** A service on this host. */
+interface Subject extends ThisHost {
   readonly service: ConfiguredService;
   readonly leaf: ResourceState;
   readonly agent: Primitive;
@@ -132,7 +138,7 @@ async function addParticulars(subject: Subject, program: string | undefined): Pr
   }
   if (type) await inventory.add({ kind: "program", name: `mount.${type}`, level: "error" }, { by });
   if (ip !== undefined && parseIp(ip) !== undefined && isInterfaceAddress(service)) {
-    const interfaces = await interfacesAround([ip]);
+    const interfaces = await subject.interfaces();
     const network = interfaces.networkOf(ip);
     const nic = parameters.get("nic")?.replace(/:.*/, "") ?? network?.nic;
     const elsewhere =
@@ -152,43 +158,39 @@ async function addParticulars(subject: Subject, program: string | undefined): Pr
   }
 }
 
-async function addValidation(subject: Subject, trials: AgentTrials): Promise<void> {
-  const { survey, service, leaf, agent, parameters, inventory } = subject;
-  const attributes = new Map([
-    ...parameters,
-    ...[...leaf.meta].map(([name, value]) => [metaName(name), value] as const),
-    ["CRM_meta_timeout", String(TRIAL_MS)],
-    ["crm_feature_set", OUR_FEATURE_SET],
-  ]);
-  const { standard, provider } = agent;
-  const call = { standard, provider, agent: agent.agent, resource: service.id };
-  const action = "validate-all";
-  const end = await trials.run({
-    ...call,
-    action,
-    environment: agentEnvironment({ ...call, attributes }),
-  });
-  const { rc, exitReason } = agentResult(end, standard, action, agent.agent, TRIAL_MS);
+async function addValidation(subject: Subject): Promise<void> {
+  const { survey, trials, leaf, agent, parameters, inventory } = subject;
+  // What it prints can quote files, and stays here. Its exit reason is meant for the status.
+  const { rc, exitReason, output } = await trials.validate(leaf, agent, parameters);
   const stored = [...inventory.found.values()].filter((one) => one.kind === "path" && one.isStored);
   const named = [...stored.map(({ name }) => name), ...survey.services.map(providedPath)];
-  // What it prints can quote files, and stays here. Its exit reason is meant for the status.
-  const said = `${end.stdout}${end.stderr}`.trim();
-  inventory.note("validation", action, "error", ITSELF, {
+  inventory.note("validation", "validate-all", "error", ITSELF, {
     flaw: rc === 0 ? undefined : `fails: ${withoutOutput(exitReason) || `exit code ${rc}`}`,
     traits: { exit: String(rc) },
     // Without a reason, storage that is not mounted is by far the likeliest one.
     isStored:
-      (exitReason === "" && stored.length > 0) || named.some((path) => path && said.includes(path)),
+      (exitReason === "" && stored.length > 0) ||
+      named.some((path) => path && output.includes(path)),
   });
 }
 
+const leafOf = (service: ConfiguredService): ResourceState =>
+  instancesOf(service)[0] ?? service.leaf;
+
+/** Returns the addresses of all services, since to ask for each would start two programs. */
+function addressesOn(survey: ConfigSurvey, node: NodeState): readonly string[] {
+  return survey.services
+    .filter(isInterfaceAddress)
+    .flatMap((one) => parametersOf(contextOf(survey.status), leafOf(one), node).get("ip") ?? [])
+    .filter((ip) => parseIp(ip) !== undefined);
+}
+
 async function prerequisitesOf(
-  survey: ConfigSurvey,
+  host: ThisHost,
   service: ConfiguredService,
-  node: NodeState,
-  trials: AgentTrials,
 ): Promise<readonly Prerequisite[]> {
-  const [leaf = service.leaf] = instancesOf(service);
+  const { survey, node } = host;
+  const leaf = leafOf(service);
   if (leaf.config.kind !== "primitive" || leaf.remoteConnection) return [];
   const paths = survey.services.flatMap((one) => providedPath(one) ?? []);
   const isRunning = activeHosts(service).includes(node.name);
@@ -199,13 +201,13 @@ async function prerequisitesOf(
     peculiar: peculiarities(survey, service),
   });
   const parameters = parametersOf(contextOf(survey.status), leaf, node);
-  const subject = { survey, service, leaf, agent: leaf.config, parameters, isRunning, inventory };
+  const subject = { ...host, service, leaf, agent: leaf.config, parameters, isRunning, inventory };
   try {
     const program = await addAgent(subject);
     await addParameters(subject);
     await addParticulars(subject, program);
     await inventory.addAll(usualNeeds(leaf.config.agent), { by: `the name ${leaf.config.agent}` });
-    if (leaf.standard === "ocf") await addValidation(subject, trials);
+    if (leaf.standard === "ocf") await addValidation(subject);
   } catch (error) {
     // One service must not hide what the others lack.
     inventory.noteGap(messageOf(error));
@@ -225,13 +227,17 @@ export async function answerStandby(session: Session): Promise<ToolResult> {
   const others = survey.hosts.filter(({ name, isGuest }) => name !== here && !isGuest);
   const devices = devicesUsableBy(status.cib.doc, clusterInstant(session), here)
     .filter(() => status.options.fencingEnabled)
-    .map((device) => trials.fencing(device, others));
+    .map((device) => tryFencing(trials, device, others));
   const services: Record<string, readonly Prerequisite[]> = {};
-  for (const service of survey.services) {
-    const isActive = activeHosts(service).includes(here);
-    const nodes = isActive ? survey.hosts : possibleHosts(survey, service);
-    const node = nodes.find(({ name }) => name === here);
-    if (node) services[service.id] = await prerequisitesOf(survey, service, node, trials);
+  const node = survey.hosts.find(({ name }) => name === here);
+  if (node !== undefined) {
+    const interfaces = lazy(() => interfacesAround(addressesOn(survey, node)));
+    for (const service of survey.services) {
+      const mayRun =
+        activeHosts(service).includes(here) || possibleHosts(survey, service).includes(node);
+      if (mayRun)
+        services[service.id] = await prerequisitesOf({ survey, node, trials, interfaces }, service);
+    }
   }
   const facts: StandbyFacts = { services, fencing: (await Promise.all(devices)).flat() };
   return { exit: Exit.ok, out: JSON.stringify(facts) };

@@ -52,8 +52,13 @@ function unlessFailing<T>(read: () => T): T | undefined {
 
 export const statusOf = (path: string): fs.Stats | undefined =>
   unlessFailing(() => fs.statSync(path));
+/** Most paths are no links, and an exception for each would take much of a check's time. */
 export const linkOf = (path: string): string | undefined =>
-  unlessFailing(() => fs.readlinkSync(path));
+  unlessFailing(() =>
+    fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()
+      ? fs.readlinkSync(path)
+      : undefined,
+  );
 export const textOf = (path: string): string =>
   unlessFailing(() => fs.readFileSync(path, "latin1")) ?? "";
 

@@ -139,7 +139,9 @@ class Run {
         this.log.write(effect.exit === Exit.ok ? "notice" : "error", `maintain: ${effect.text}`);
         return effect;
       }
-      const restMs = pauseAfter(workMs, POLL_MS);
+      // A change follows a forecast or the agents' answers, which the next look does not repeat.
+      const hasWritten = effects.some(({ kind }) => kind === "write");
+      const restMs = hasWritten ? POLL_MS : pauseAfter(workMs, POLL_MS);
       await Promise.race([session.sleep(restMs), ...(this.work ? [this.work.done] : [])]);
     }
   }

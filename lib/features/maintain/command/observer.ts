@@ -7,14 +7,15 @@ import { ManagerError } from "../../../client/pacemaker.ts";
 import type { ControlPorts } from "../../../control/change/ports.ts";
 import { withControllerState } from "../../../control/command/settling.ts";
 import { unrest } from "../../../control/rest.ts";
-import type { AgentPort } from "../../../crm/ports.ts";
 import { ringKnowledge } from "../../../diagnosis/command/ring-knowledge.ts";
 import type { VoteFacts } from "../../../diagnosis/forecast/votes.ts";
 import { votesOf } from "../../../diagnosis/forecast/votes.ts";
+import { AgentTrials } from "../../../host/agents/trials.ts";
 import { statusIn } from "../../../host/status-in.ts";
 import { withoutCauses } from "../../../pacemaker/cib/causes.ts";
 import { cibDoc } from "../../../pacemaker/cib/document.ts";
 import { testedAttributes } from "../../../pacemaker/rules/tested-attributes.ts";
+import { OpStatus } from "../../../pacemaker/status/history.ts";
 import { contextOf } from "../../../pacemaker/status/nvsets.ts";
 import { parametersOf } from "../../../pacemaker/status/parameters.ts";
 import { missingVote } from "../../../pacemaker/status/quorum-device.ts";
@@ -72,7 +73,7 @@ async function unwrittenAttributes(
 
 /** Asks the agents of the services that run elsewhere whether they could run on this host. */
 async function complaintsOn(
-  agents: AgentPort,
+  trials: AgentTrials,
   status: ClusterStatus,
   node: NodeState,
 ): Promise<ReadonlyMap<string, string>> {
@@ -82,12 +83,12 @@ async function complaintsOn(
     const { name, config, active } = leaf;
     if (config.kind !== "primitive" || config.standard !== "ocf" || leaf.remoteConnection) continue;
     if (found.has(name) || own.has(name) || active.every(({ isRemote }) => isRemote)) continue;
-    const agent = { standard: config.standard, provider: config.provider, type: config.agent };
-    const { exit } = agents.exists(agent)
-      ? await agents.validate(agent, parametersOf(contextOf(status), leaf, node))
-      : { exit: Exit.notInstalled };
+    const parameters = parametersOf(contextOf(status), leaf, node);
+    const { rc, status: end } = await trials.validate(leaf, config, parameters);
+    // A timeout or a signal says nothing about the host.
+    if (end !== OpStatus.done && rc === Exit.error) continue;
     // Its output can have secrets, and the turn is stored in the configuration.
-    if (exit <= Exit.notConfigured) found.set(name, exit === 0 ? "" : `exit code ${exit}`);
+    if (rc <= Exit.notConfigured) found.set(name, rc === 0 ? "" : `exit code ${rc}`);
   }
   return found;
 }
@@ -95,6 +96,7 @@ async function complaintsOn(
 export class HostObserver {
   /** By the step of the turn: agents are asked once before the work, and once after it. */
   private readonly complaints = new Map<string, ReadonlyMap<string, string>>();
+  private trials: AgentTrials | undefined;
 
   /** @param node undefined until the manager on this host has told its name */
   constructor(
@@ -115,7 +117,8 @@ export class HostObserver {
     const step = (own?.online && !this.isElsewhere && turnOf(own, status.now)?.step) || "";
     const isDue = /^(draining|returning)$/.test(step) && !this.complaints.has(step);
     if (isDue && unrest(controller, status) === undefined) {
-      this.complaints.set(step, await complaintsOn(ports.agents, status, own!));
+      this.trials ??= new AgentTrials(session.tools.linked);
+      this.complaints.set(step, await complaintsOn(this.trials, status, own!));
       return await this.look();
     }
     const voters = status.nodes.filter(({ isRemote }) => !isRemote);

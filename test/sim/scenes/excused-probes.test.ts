@@ -18,6 +18,8 @@ location one led 50: server6
 location other led 50: server7`;
 const CLONE = "primitive c1 ocf:pacemaker:Dummy op monitor interval=2s\nclone all c1";
 
+const hostOf = (run) => run.environment.OCF_RESKEY_CRM_meta_on_node;
+
 /** Begins a maintenance, and ends it after `byHand` with a broken monitor on server8. @param slowMs of the monitors, by node */
 function maintain(stage: Stage, id: string, rc: number, byHand = () => {}, slowMs = {}): void {
   const { agents } = stage.world;
@@ -26,8 +28,9 @@ function maintain(stage: Stage, id: string, rc: number, byHand = () => {}, slowM
   byHand();
   stage.pass(5);
   const isMonitor = ({ resource, action }) => resource === id && action === "monitor";
+  const before = agents.exitOf;
   agents.exitOf = (run, usual) =>
-    isMonitor(run) && run.environment.OCF_RESKEY_CRM_meta_on_node === "server8" ? rc : usual;
+    isMonitor(run) && hostOf(run) === "server8" ? rc : (before?.(run, usual) ?? usual);
   agents.durationOf = (run, node) => (isMonitor(run) ? slowMs[node] : undefined);
   stage.configure("property maintenance-mode=false");
   stage.pass(1);
@@ -87,6 +90,64 @@ test("an instance that was moved there against a ban is stopped", () => {
   maintain(stage, "c1", 1, () => move(stage, "c1", 7));
   stage.pass(30);
   expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
+test.each([
+  [
+    "a restart",
+    (stage: Stage) => {
+      stage.world.terminate(stage.node("server7"));
+      stage.pass(15);
+      stage.start("server7");
+      stage.pass(10);
+    },
+  ],
+  [
+    "a refresh",
+    (stage: Stage) => stage.workload.cleanUp(stage.node("server6"), { name: "server7" }, "c1"),
+  ],
+])("a moved instance counts although %s has erased its old history", (_, erase) => {
+  const places = "location one all 50: server6\nlocation other all 50: server7";
+  const stage = Stage.open(`${DEVICE}\n${CLONE} meta clone-max=2\n${places}`);
+  maintain(stage, "c1", 1, () => {
+    move(stage, "c1", 7);
+    erase(stage);
+  });
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
+test("the service stays if that node leaves during its probe", () => {
+  const stage = Stage.open(`${DEVICE}\n${DB}`);
+  maintain(stage, "db", 6, () => {}, { 8: 3000 });
+  stage.world.terminate(stage.node("server8"));
+  stage.pass(30);
+  expect([stage.hostsOf("db"), stage.node("server8").isUp]).toEqual(["server7", false]);
+});
+
+test("a clone stays although a further node lacks its software", () => {
+  const stage = Stage.open(DEVICE, { nodes: 4 });
+  stage.world.agents.exitOf = (run, usual) =>
+    run.resource === "c1" && hostOf(run) === "server9" && run.action === "monitor" ? 5 : usual;
+  stage.configure(`${CLONE}\nlocation away all -inf: server8\nlocation bare all -inf: server9`);
+  stage.pass(10);
+  maintain(stage, "c1", 6);
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
+test.each([
+  ["db", DB, "server7"],
+  ["c1", `${CLONE}\nlocation away all -inf: server8`, "server6 server7"],
+])("%s stays although its monitor has failed once before", (id, text, hosts) => {
+  const stage = Stage.open(`${DEVICE}\n${text.replace("2s", "2s on-fail=ignore")}`);
+  stage.world.agents.broken.add(`7 ${id} monitor`);
+  stage.pass(3);
+  stage.world.agents.broken.clear();
+  stage.pass(10);
+  maintain(stage, id, 6);
+  stage.pass(30);
+  expect(stage.hostsOf(id)).toBe(hosts);
 });
 
 test.failing("A broken agent on a passive node can stop a service when a maintenance ends", () => {

@@ -24,6 +24,18 @@ export function hasOpenFailure(history: XmlElement): boolean {
   return !isFind && failure.callId >= parseOperation(lastEntry(history)!).callId;
 }
 
+/**
+ * Like `hasOpenFailure`, but false for the probe of a node without the software, and for a monitor that may have succeeded since: a
+ * maintenance deletes the entry that would show that.
+ */
+export function isFailing(history: XmlElement): boolean {
+  if (!hasOpenFailure(history)) return false;
+  const failure = parseOperation(childById(history, `${idOf(history)}_last_failure_0`)!);
+  if (isKnownDown(history)) return !(isProbe(failure) && failure.rc === Exit.notInstalled);
+  const monitor = childById(history, `${idOf(history)}_monitor_${failure.intervalMs}`);
+  return failure.intervalMs === 0 || (monitor && parseOperation(monitor).rc) === failure.rc;
+}
+
 /** Returns on how many nodes the history with the id of this primitive may show it as running. */
 export function allowedCopies(primitive: ResourceState): number {
   const { clone } = topOf(primitive);

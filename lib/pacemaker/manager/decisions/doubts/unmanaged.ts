@@ -42,7 +42,13 @@ import {
 import type { Doubt } from "./doubt.ts";
 import { ExcusedProbes } from "./excused-probes.ts";
 import { FoundCopies, type FoundCopy } from "./found-copies.ts";
-import { allowedCopies, allowedPrimaries, hasOpenFailure, isRunning } from "./running-copies.ts";
+import {
+  allowedCopies,
+  allowedPrimaries,
+  hasOpenFailure,
+  isFailing,
+  isRunning,
+} from "./running-copies.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),
@@ -248,8 +254,11 @@ export class Unmanaged {
         const doubt: Doubt = { cause: "was-unmanaged", node, resource };
         const others =
           this.excused.stageOf(node.id, resource) === "excused" ? this.toFind(resource) : [];
-        // A node that leaves cannot be asked afterwards.
-        if (others.length > 0 && !asksToShutDown(doc, node.id)) return mustStop ? [] : others;
+        // A node that leaves cannot be asked afterwards, and a remote node may stop before it has answered.
+        const isLastChance =
+          asksToShutDown(doc, node.id) &&
+          others.some((one) => hostOf(doc, one.node.uname) !== undefined);
+        if (others.length > 0 && !isLastChance) return mustStop ? [] : others;
         if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
         if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
         // The probe would replace the entry of a failure that the cluster has yet to act on, or that blocks the resource.
@@ -300,7 +309,8 @@ export class Unmanaged {
       const [node, history] = [nameIn(state), historyIn(state, resource)];
       const isDue =
         isRunning(history) &&
-        !hasOpenFailure(history) &&
+        !isFailing(history) &&
+        !this.mayBeBlocked(history) &&
         this.isInReach(node) &&
         this.keepsHistory(node) &&
         this.isManagedOn(resource, node) &&
@@ -325,7 +335,8 @@ export class Unmanaged {
     const hasCopies = this.copies.hasAllCopies(resource, primitive);
     const hasPrimaries = this.copies.hasAllPrimaries(resource, primitive);
     const isInPlace =
-      (hasCopies || this.missesNone(resource)) && (hasPrimaries || !topOf(primitive).promotable);
+      (hasCopies || this.missesNone(resource, primitive, configured)) &&
+      (hasPrimaries || !topOf(primitive).promotable);
     for (const id of isInPlace ? excused : []) {
       this.excused.set(id, resource, "found");
       this.trigger(`${resource} has not been moved`);
@@ -342,13 +353,17 @@ export class Unmanaged {
     }
   }
 
-  /** Returns whether all copies that the histories show were found, and none has failed, for a clone that has fewer than it may. */
-  private missesNone(resource: string): boolean {
+  /**
+   * Returns whether all copies that the histories show were found, and none has failed, for a clone that has fewer than it may. A restart
+   * or a refresh erases the history of a copy that was moved, so the clone must have room for one on every node.
+   */
+  private missesNone(resource: string, primitive: ResourceState, { status }: Configured): boolean {
+    if (allowedCopies(primitive) < status.nodes.length) return false;
     return nodeStates(this.context.doc).every((state) => {
       const history = historyIn(state, resource);
       if (history === undefined) return true;
       return (
-        !hasOpenFailure(history) && (isKnownDown(history) || this.copies.has(resource, idOf(state)))
+        !isFailing(history) && (isKnownDown(history) || this.copies.has(resource, idOf(state)))
       );
     });
   }

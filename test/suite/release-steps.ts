@@ -85,7 +85,7 @@ function stageSteps(stage: Stage, files: readonly string[], isFull: boolean): re
   if (stage.runsOn === "hosts") return files.map((file) => fileStep(stage, file, isFull));
   const rest = {
     runsOn: "memory",
-    env: { ...engineOf(stage), FAILOVER: "full", QUORATE_TRANSCRIPTS: "all" },
+    env: { ...engineOf(stage), QUORATE_TRANSCRIPTS: "all" },
     isGate: stage.suite === "rest",
     ...(stage.needsBuild && { needs: BUILD }),
     // Only the scheduler's cases are published.
@@ -96,6 +96,15 @@ function stageSteps(stage: Stage, files: readonly string[], isFull: boolean): re
     filesStep(`${stage.name}: ${basename(file, ".test.ts")}`, [file], rest),
   );
 }
+
+/** The gate has a sample of these scenes. All their sizes, cuts and pauses take longer than the rest of the gate. */
+const fullSimulationSteps = (): readonly Step[] =>
+  ["bad-links", "failover", "pauses", "sizes", "timers"].map((name) =>
+    filesStep(`simulation in full: ${name}`, [`sim/scenes/${name}.test.ts`], {
+      runsOn: "memory",
+      env: { ...FOR_SOURCES, FAILOVER: "full" },
+    }),
+  );
 
 function packageSteps(): readonly Step[] {
   const others = Object.keys(CHECKS).filter((title) => !(title in gateScenes));
@@ -229,6 +238,7 @@ export function releaseSteps({ isFull, hasCoreChanged }: Circumstances): readonl
     ...labSteps(isFull),
     ...suite.filter(({ runsOn }) => runsOn !== "machine"),
     ...referenceSteps(isFull),
+    ...fullSimulationSteps(),
     ...seededSteps(SEED),
     ...smallCaseSteps(hasCoreChanged),
     ...machineSteps(isFull),

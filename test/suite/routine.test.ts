@@ -30,7 +30,14 @@ const namesOf = (some) => some.map(({ name }) => name);
 const found = (pattern: string) => [...new Bun.Glob(pattern).scanSync(ROOT)].sort();
 
 describe("the steps of a release", () => {
-  const [divided, whole] = [steps.filter((s) => s.scenes), steps.filter((s) => !s.scenes)];
+  const repeated = steps.filter(({ env }) => env?.["FAILOVER"] === "full");
+  const divided = steps.filter((s) => s.scenes);
+  const whole = steps.filter((s) => !s.scenes && !repeated.includes(s));
+
+  test("repeat each simulation in full that otherwise plays a sample", () => {
+    const hasSample = (file) => readFileSync(join(ROOT, file), "utf8").includes('"FAILOVER"');
+    expect(filesOf(repeated)).toEqual(found("./test/sim/**/*.test.ts").filter(hasSample));
+  });
 
   test("have each test file once, or share out its scenes", () => {
     expect(steps.map(lineOf)).toContain("npm test");

@@ -1,6 +1,5 @@
 /** What a host answers to `quorate check standby`. Its manager runs this as a process of its own. */
 
-import type { HostInterfaces } from "../../../../agents/ocf/network/interfaces.ts";
 import { messageOf } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
 import { parseIp } from "../../../base/ip-address.ts";
@@ -49,7 +48,7 @@ interface ThisHost {
   readonly survey: ConfigSurvey;
   readonly node: NodeState;
   readonly trials: AgentTrials;
-  readonly interfaces: () => Promise<HostInterfaces>;
+  readonly interfaces: () => ReturnType<typeof interfacesAround>;
 }
 
 /** A service on this host. */

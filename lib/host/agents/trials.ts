@@ -13,6 +13,8 @@ import { AgentRunner } from "./agent-runner.ts";
 export const TRIAL_MS = 20_000;
 
 export interface Validation extends AgentResult {
+  /** The agent's own exit code, if it has ended by itself. */
+  readonly exit: number | undefined;
   /** What the agent has printed, which can have secrets. */
   readonly output: string;
 }
@@ -55,6 +57,6 @@ export class AgentTrials {
     const environment = agentEnvironment({ ...call, attributes });
     const end = await this.run({ ...call, action, environment });
     const output = `${end.stdout}${end.stderr}`.trim();
-    return { ...agentResult(end, standard, action, agent, TRIAL_MS), output };
+    return { ...agentResult(end, standard, action, agent, TRIAL_MS), exit: end.exit, output };
   }
 }

@@ -150,6 +150,40 @@ test.each([
   expect(stage.hostsOf(id)).toBe(hosts);
 });
 
+test("the last instance of a clone stays if a ban leaves it no further node", () => {
+  const places = "location away all -inf: server6\nnode 8: server8 attributes standby=on";
+  const stage = Stage.open(`${DEVICE}\n${CLONE} meta clone-max=2\n${places}`);
+  maintain(stage, "c1", 6);
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server7");
+});
+
+test("a moved instance is stopped although its software is gone from its old place", () => {
+  const stage = Stage.open(`${DEVICE}\n${CLONE}\nlocation away all -inf: server8`);
+  const byHand = () => {
+    move(stage, "c1", 7);
+    stage.world.agents.exitOf = (run, usual) =>
+      run.resource === "c1" && run.action === "monitor" && hostOf(run) === "server7" ? 5 : usual;
+  };
+  maintain(stage, "c1", 1, byHand, { 6: 500 });
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6");
+});
+
+test("on-fail=stop counts for a service that has died while it was unmanaged", () => {
+  const stage = Stage.open(`${DEVICE}\n${DB.replace("2s", "2s on-fail=stop")}`);
+  const { agents } = stage.world;
+  stage.configure("rsc_defaults is-managed=false");
+  stage.pass(5);
+  agents.die(stage.world.now, 7, "db");
+  stage.pass(5);
+  agents.exitOf = (run, usual) =>
+    run.resource === "db" && run.action === "monitor" && hostOf(run) === "server8" ? 1 : usual;
+  stage.configure("rsc_defaults is-managed=true");
+  stage.pass(30);
+  expect(stage.hostsOf("db")).toBe("");
+});
+
 test.failing("A broken agent on a passive node can stop a service when a maintenance ends", () => {
   const stage = Stage.open(
     `${DEVICE}\n${DB}\nlocation never db resource-discovery=never 1: server7`,

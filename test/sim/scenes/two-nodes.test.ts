@@ -49,3 +49,20 @@ test.each([9, 10, 11, 15])("a list that takes %d s does not change which node su
   stage.pass(30);
   expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
 });
+
+test("the node that waits gains no time if only it has read its list in advance", () => {
+  const stage = Stage.open("", { nodes: 2, isTwoNode: true });
+  const { world } = stage;
+  let isBusy = true;
+  world.power.relay = (call, from, pass) => {
+    const isRefused = isBusy && call.action === "list" && from === "server6";
+    const input = isRefused ? "action=monitor\nmonitor=fails\n" : call.input;
+    world.after({ list: 10_000, reboot: 2000 }[call.action] ?? 0, () => pass({ ...call, input }));
+  };
+  stage.configure(DEVICE);
+  stage.pass(90);
+  isBusy = false;
+  world.network.partition(new Set([6]), new Set([7]));
+  stage.pass(40);
+  expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
+});

@@ -84,11 +84,11 @@ async function complaintsOn(
     if (config.kind !== "primitive" || config.standard !== "ocf" || leaf.remoteConnection) continue;
     if (found.has(name) || own.has(name) || active.every(({ isRemote }) => isRemote)) continue;
     const parameters = parametersOf(contextOf(status), leaf, node);
-    const { rc, status: end } = await trials.validate(leaf, config, parameters);
+    const { rc, exit = rc, status: end } = await trials.validate(leaf, config, parameters);
     // A timeout or a signal says nothing about the host.
     if (end !== OpStatus.done && rc === Exit.error) continue;
     // Its output can have secrets, and the turn is stored in the configuration.
-    if (rc <= Exit.notConfigured) found.set(name, rc === 0 ? "" : `exit code ${rc}`);
+    if (exit <= Exit.notConfigured) found.set(name, rc === 0 ? "" : `exit code ${rc}`);
   }
   return found;
 }

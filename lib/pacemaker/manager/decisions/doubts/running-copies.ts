@@ -31,9 +31,12 @@ export function hasOpenFailure(history: XmlElement): boolean {
 export function isFailing(history: XmlElement): boolean {
   if (!hasOpenFailure(history)) return false;
   const failure = parseOperation(childById(history, `${idOf(history)}_last_failure_0`)!);
-  if (isKnownDown(history)) return !(isProbe(failure) && failure.rc === Exit.notInstalled);
+  const wasAbsent = isProbe(failure) && failure.expectedRc === Exit.notRunning;
+  if (isKnownDown(history)) return !(wasAbsent && failure.rc === Exit.notInstalled);
+  if (failure.intervalMs === 0) return true;
   const monitor = childById(history, `${idOf(history)}_monitor_${failure.intervalMs}`);
-  return failure.intervalMs === 0 || (monitor && parseOperation(monitor).rc) === failure.rc;
+  const changedAt = (entry: XmlElement): number => Number(attr(entry, "last-rc-change") ?? 0);
+  return monitor !== undefined && changedAt(monitor) <= changedAt(failure.xml);
 }
 
 /** Returns on how many nodes the history with the id of this primitive may show it as running. */

@@ -9,7 +9,7 @@ import { memoized } from "../../../../base/memoized.ts";
 import { idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { sectionOf } from "../../../cib/document.ts";
 import { mentions } from "../../../cib/meta.ts";
-import { isProbedOn } from "../../../scheduler/constraints/possible-nodes.ts";
+import { isProbedOn, mayEverRunOn } from "../../../scheduler/constraints/possible-nodes.ts";
 import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
 import { parseOperation } from "../../../status/history.ts";
@@ -355,10 +355,16 @@ export class Unmanaged {
 
   /**
    * Returns whether all copies that the histories show were found, and none has failed, for a clone that has fewer than it may. A restart
-   * or a refresh erases the history of a copy that was moved, so the clone must have room for one on every node.
+   * or a refresh erases the history of a copy that was moved, so the clone must have room for one wherever it may be.
    */
   private missesNone(resource: string, primitive: ResourceState, { status }: Configured): boolean {
-    if (allowedCopies(primitive) < status.nodes.length) return false;
+    const excused = this.excused.nodesOf(resource);
+    const places = status.nodes.filter(
+      ({ id, name, connection }) =>
+        excused.includes(id) ||
+        (connection?.parent?.variant !== "bundle" && mayEverRunOn(status, primitive, name)),
+    );
+    if (allowedCopies(primitive) < places.length) return false;
     return nodeStates(this.context.doc).every((state) => {
       const history = historyIn(state, resource);
       if (history === undefined) return true;

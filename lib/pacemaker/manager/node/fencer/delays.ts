@@ -108,11 +108,16 @@ export class Delays {
   }
 
   /** Returns whether the target is the lost peer in a two-node cluster, which may be trying to fence us. */
-  isDuel(target: string): boolean {
+  private isDuel(target: string): boolean {
     const { membership } = this;
     const targetId = membership.nodeIdOf(target);
     if (targetId === undefined || !this.isPair) return false;
     return !membership.ringMembers.includes(targetId);
+  }
+
+  /** Returns whether this node fences its lost peer without any delay, and so must be done before the peer's delay ends. */
+  actsFirst(device: Device, target: string): boolean {
+    return this.isDuel(target) && this.of(device, target).maxMs === 0;
   }
 
   get isPair(): boolean {

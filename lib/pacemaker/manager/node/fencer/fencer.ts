@@ -164,7 +164,7 @@ export class Fencer {
     this.context.after("fence-devices", PREPARATION_MS, () => {
       for (const device of this.devices.all)
         this.calls.whenKnown(device, () => {
-          if (this.delays.isPair) this.reach.prepare(device, this.timeoutMs);
+          if (this.delays.isPair) this.reach.prepare(device);
         });
     });
   }
@@ -319,8 +319,6 @@ export class Fencer {
     const byWaiting = this.selfFencing.offer(operation);
     const found: Offer[] = byWaiting === undefined ? [] : [byWaiting];
     const { timeoutMs, mayUseTarget: isSelfAllowed } = ask;
-    const isDuel = this.delays.isDuel(target);
-    const question = { target, action, timeoutMs, isSelfAllowed, isDuel };
     const send = (isComplete: boolean) => {
       const body = offersText({ offers: found, isComplete });
       this.context.multicast({ kind: "fence-offer", id, body });
@@ -329,6 +327,8 @@ export class Fencer {
     let left = devices.length;
     let isAsking = true;
     for (const device of devices) {
+      const isUrgent = ask.delayMs <= 0 && this.delays.actsFirst(device, target);
+      const question = { target, action, timeoutMs, isSelfAllowed, isUrgent };
       this.reach.ask(device, question, (canFence) => {
         left--;
         if (canFence) {

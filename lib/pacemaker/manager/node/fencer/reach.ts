@@ -16,6 +16,10 @@ import { neverLeads } from "./topology.ts";
 
 /** How long a list counts. Machines move between devices, and some agents report a machine that they lack as off. */
 const LIST_MS = 60_000;
+/** How long a status may take in place of a list: half of the delay in a pair. */
+const URGENT_MS = 5000;
+/** A list that is read in advance holds up the device's other calls. */
+const ADVANCE_MS = 20_000;
 const ON = 0;
 const OFF = 2;
 
@@ -27,8 +31,8 @@ export interface Question {
   readonly timeoutMs: Millis;
   /** The node may fence itself. */
   readonly isSelfAllowed: boolean;
-  /** The target is the lost peer in a pair, so a slow answer can use up the delay that lets one of the two survive. */
-  readonly isDuel?: boolean;
+  /** This node of a pair is meant to survive, and a slow answer would use up its peer's delay. */
+  readonly isUrgent?: boolean;
 }
 
 type Then = (canFence: boolean) => void;
@@ -165,18 +169,18 @@ export class Reach {
     const read = (): void => this.readList(device, timeoutMs, answer);
     if (isRecent(this.lists.get(device.id)?.at) || isSpared) answer();
     // One status is quicker than a list of all machines, and a peer that can fence us is on.
-    else if (question.isDuel === true && hasStatus && names())
-      this.askStatus(device, question, (isOn) => (isOn ? then(true) : read()), [ON]);
+    else if (question.isUrgent === true && hasStatus && names())
+      this.askStatus(device, question, (isOn) => (isOn ? then(true) : read()), [ON], URGENT_MS);
     else read();
   }
 
   /** Reads a device's first list in advance. It counts as old at once, so it only tells whose status is worth asking for. */
-  prepare(device: Device, timeoutMs: Millis): void {
+  prepare(device: Device): void {
     if (this.checkOf(device) !== "dynamic-list" || this.lists.has(device.id)) return;
     const awaited: HostList = { names: new Set(), at: -Infinity };
     this.lists.set(device.id, awaited);
-    const call: Call = { device, action: "list", timeoutMs: device.timeoutMs("list", timeoutMs) };
-    this.calls.begin(call, ({ isDone, output }) => {
+    const timeoutMs = Math.min(ADVANCE_MS, device.timeoutMs("list", ADVANCE_MS));
+    this.calls.begin({ device, action: "list", timeoutMs }, ({ isDone, output }) => {
       if (this.lists.get(device.id) !== awaited) return;
       if (isDone) this.lists.set(device.id, { ...awaited, names: listedHosts(output) });
       else this.lists.delete(device.id);
@@ -201,8 +205,9 @@ export class Reach {
     { target, timeoutMs }: Question,
     then: Then,
     proofs: readonly (number | undefined)[] = [ON, OFF],
+    longestMs: Millis = Infinity,
   ): void {
-    const limit = device.timeoutMs("status", timeoutMs);
+    const limit = Math.min(longestMs, device.timeoutMs("status", timeoutMs));
     this.calls.begin({ device, action: "status", target, timeoutMs: limit }, ({ exit, status }) => {
       const knows = status === OpStatus.done && proofs.includes(exit);
       if (knows) this.verified.add(device.id);

@@ -133,6 +133,7 @@ test.each([
   ["b", { status: IS_OFF }, "status list reboot"],
   ["b", { status: IS_OFF, list: { stdout: "a" } }, "status list"],
   ["b", { status: { exit: 1 }, list: { stdout: "a" } }, "status list"],
+  ["b", { status: { timedOut: true } }, "status list reboot"],
   ["a", {}, "list"],
   ["a", { list: { stdout: "b" } }, "list reboot"],
 ])("a pair reads the list %p in advance; then %j: %p", (stdout, later, expected) => {

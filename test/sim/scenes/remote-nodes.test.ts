@@ -250,6 +250,16 @@ test("a connection that cannot move stays where it is, is monitored, and moves a
   scene.staysFor(5);
 });
 
+test("a remote host that is lost during its first probes is fenced when its monitor fails, long before the probes time out", () => {
+  const scene = new Scene(`${FENCING}\nop_defaults timeout=120s`);
+  const { stage, world } = scene;
+  world.agents.durationOf = ({ action }) => (action === "monitor" ? 2000 : undefined);
+  world.crash(stage.node("server6"));
+  stage.until("db is probed", () => stage.count("operation db_monitor_0 on far") > 0);
+  world.remotes.crash(scene.far);
+  stage.until("db runs on a member", () => scene.db.some((id) => id !== FAR), 20);
+});
+
 test("a service that has migrated to a remote node counts as running there", () => {
   const scene = new Scene(NO_FENCING);
   scene.world.agents.watch.started = () => {};

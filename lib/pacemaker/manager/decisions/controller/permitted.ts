@@ -11,6 +11,7 @@ import {
 import type { Context } from "../../members/context.ts";
 import type { Membership } from "../../members/membership.ts";
 import { isProbe } from "../../members/operations/history.ts";
+import { isRemote } from "../../replication/remote/state.ts";
 import type { Waiting } from "../doubts/replacements.ts";
 import type { ActiveHold } from "./holds.ts";
 import type { HiddenCopy } from "./kept-copies.ts";
@@ -110,6 +111,16 @@ function readyProbes({ synapses }: TransitionGraph): readonly Synapse[] {
     .map((synapse) => ({ ...synapse, inputs: [] }));
 }
 
+/**
+ * Returns the monitors of remote connections that can begin at once. Only its monitor notices that
+ * a remote host is lost, so without it the probes there would wait for their whole timeout.
+ */
+function readyConnectionMonitors({ synapses }: TransitionGraph, doc: CibDoc): readonly Synapse[] {
+  const isMeant = (one: GraphAction): boolean =>
+    one.operation === "monitor" && !isProbe(one) && isRemote(doc, one.primitive?.id ?? "");
+  return synapses.filter(({ actions, inputs }) => inputs.length === 0 && actions.every(isMeant));
+}
+
 export class Permit {
   /** The last plan had to leave out starts. */
   lacksStarts = false;
@@ -168,7 +179,10 @@ export class Permit {
     const hasMore = graph.synapses.some(({ actions }) =>
       actions.some((one) => one.kind !== "pseudo_event" && !isProbe(one)),
     );
-    return isWaiting || (synapses.length > 0 && hasMore) ? { ...graph, synapses } : graph;
+    if (isWaiting) return { ...graph, synapses };
+    if (synapses.length === 0 || !hasMore) return graph;
+    const monitors = readyConnectionMonitors(graph, this.context.doc);
+    return { ...graph, synapses: [...synapses, ...monitors] };
   }
 
   private fencingOfPeer({ synapses }: TransitionGraph): readonly Synapse[] {

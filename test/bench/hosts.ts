@@ -1,6 +1,6 @@
 /**
  * Failover, rejoin and idle cost by the size of the cluster, as a table for docs/reference/benchmarks.md:
- * `npm run bench hosts -- [COLUMN …] [--sizes 3,16,32] [--cuts N] [--idle SECONDS] [--limit SECONDS]`.
+ * `npm run bench hosts -- [COLUMN …] [--sizes 3,8,16] [--cuts N] [--idle SECONDS] [--limit SECONDS]`.
  * Times are the median of the power cuts. `--limit` is the deadline of each wait.
  */
 import { parseArgs } from "node:util";
@@ -44,7 +44,7 @@ function parse(args: readonly string[]): Options {
     args: [...args],
     allowPositionals: true,
     options: {
-      sizes: { type: "string", default: "3,16,32" },
+      sizes: { type: "string", default: "3,8,16" },
       cuts: { type: "string", default: "1" },
       idle: { type: "string", default: "20" },
       limit: { type: "string", default: "120" },

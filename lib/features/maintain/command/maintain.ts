@@ -50,6 +50,7 @@ class Run {
   private readonly log = openSyslog("quorate", "daemon");
   private readonly jobs = new InterruptedJobs();
   private work: Work | undefined;
+  private hasWritten = false;
 
   constructor(
     private readonly session: Session,
@@ -82,6 +83,7 @@ class Run {
       case "write": {
         const change = await review(ports, "own", { base: effect.base, root: effect.edited.root });
         const outcome = await commitChange(ports, change, true).catch(unlessAway);
+        this.hasWritten ||= outcome?.kind === "done";
         return outcome?.kind === "refused" && this.say(`A change was refused: ${outcome.text}`);
       }
       case "clean-up": {
@@ -131,6 +133,7 @@ class Run {
       for (const text of status ? this.jobs.see(status) : []) this.say(text, "warn");
       const effects = core.step(session.clusterTime(), event);
       const workMs = session.now() - began;
+      this.hasWritten = false;
       for (const effect of effects) {
         if (effect.kind !== "exit") {
           await this.carryOut(effect);
@@ -140,8 +143,7 @@ class Run {
         return effect;
       }
       // A change follows a forecast or the agents' answers, which the next look does not repeat.
-      const hasWritten = effects.some(({ kind }) => kind === "write");
-      const restMs = hasWritten ? POLL_MS : pauseAfter(workMs, POLL_MS);
+      const restMs = this.hasWritten ? POLL_MS : pauseAfter(workMs, POLL_MS);
       await Promise.race([session.sleep(restMs), ...(this.work ? [this.work.done] : [])]);
     }
   }

@@ -1,6 +1,5 @@
 /** Collects what the core of `quorate maintain` sees. */
 
-import { Exit } from "../../../base/exit.ts";
 import type { Session } from "../../../cli/tool.ts";
 import { connectAttributes } from "../../../client/attributes.ts";
 import { ManagerError } from "../../../client/pacemaker.ts";
@@ -15,17 +14,14 @@ import { statusIn } from "../../../host/status-in.ts";
 import { withoutCauses } from "../../../pacemaker/cib/causes.ts";
 import { cibDoc } from "../../../pacemaker/cib/document.ts";
 import { testedAttributes } from "../../../pacemaker/rules/tested-attributes.ts";
-import { OpStatus } from "../../../pacemaker/status/history.ts";
-import { contextOf } from "../../../pacemaker/status/nvsets.ts";
-import { parametersOf } from "../../../pacemaker/status/parameters.ts";
 import { missingVote } from "../../../pacemaker/status/quorum-device.ts";
-import type { ClusterStatus, NodeState } from "../../../pacemaker/status/state.ts";
-import { leavesOf } from "../../../pacemaker/status/tree.ts";
+import type { ClusterStatus } from "../../../pacemaker/status/state.ts";
 import { turnOf } from "../../../pacemaker/status/turns.ts";
 import { askDeviceState } from "../../../tools/corosync/device-state.ts";
 import { localName } from "../../../tools/host/local-name.ts";
 import type { Sight } from "../events.ts";
 import type { QuorumOutlook } from "../obstacles.ts";
+import { complaintsOn } from "./complaints.ts";
 import { splitByEncryption } from "./encryption.ts";
 
 export function quorumOutlook(
@@ -67,28 +63,6 @@ async function unwrittenAttributes(
     }
   } finally {
     client.close();
-  }
-  return found;
-}
-
-/** Asks the agents of the services that run elsewhere whether they could run on this host. */
-async function complaintsOn(
-  trials: AgentTrials,
-  status: ClusterStatus,
-  node: NodeState,
-): Promise<ReadonlyMap<string, string>> {
-  const found = new Map<string, string>();
-  const own = new Set(node.running.map(({ name }) => name));
-  for (const leaf of status.resources.flatMap(leavesOf)) {
-    const { name, config, active } = leaf;
-    if (config.kind !== "primitive" || config.standard !== "ocf" || leaf.remoteConnection) continue;
-    if (found.has(name) || own.has(name) || active.every(({ isRemote }) => isRemote)) continue;
-    const parameters = parametersOf(contextOf(status), leaf, node);
-    const { rc, exit = rc, status: end } = await trials.validate(leaf, config, parameters);
-    // A timeout or a signal says nothing about the host.
-    if (end !== OpStatus.done && rc === Exit.error) continue;
-    // Its output can have secrets, and the turn is stored in the configuration.
-    if (exit <= Exit.notConfigured) found.set(name, rc === 0 ? "" : `exit code ${rc}`);
   }
   return found;
 }

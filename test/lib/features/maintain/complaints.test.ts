@@ -1,0 +1,23 @@
+/** Which answers of real agents count against the host that has its turn. */
+import { expect, test } from "bun:test";
+import { complaintsOn } from "../../../../lib/features/maintain/command/complaints.ts";
+import { AgentTrials } from "../../../../lib/host/agents/trials.ts";
+import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
+import { docOf, THEN } from "./clusters.ts";
+
+async function complaints(lines) {
+  const status = readStatus(docOf(lines), THEN);
+  const own = status.nodes.find(({ name }) => name === "a");
+  return Object.fromEntries(await complaintsOn(new AgentTrials([]), status, own));
+}
+
+test("an agent that is missing, or refuses its parameters, is a complaint with its exit code", async () => {
+  const found = await complaints(
+    "run db b; primitive gone ocf:nobody:Missing; run gone b; primitive gateway ocf:pacemaker:ping; run gateway c",
+  );
+  expect(found).toEqual({ db: "", gone: "exit code 5", gateway: "exit code 6" });
+});
+
+test("the agents of services that run on this host, or nowhere, are not asked", async () => {
+  expect(await complaints("run db a; primitive gone ocf:nobody:Missing")).toEqual({});
+});

@@ -212,6 +212,8 @@ export const STAGES: readonly Stage[] = [
     name: "unit: slow ones",
     suite: "rest",
     files: new RegExp(`(^|/)(${SLOW_UNITS.join("|")})\\.test\\.`),
+    // They come last, so a single job would leave the other cores idle.
+    parts: availableParallelism(),
     packages: ["curl", "openssl"],
   },
   unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),

@@ -115,17 +115,22 @@ export function leftAloneIn(status: ClusterStatus): ReadonlyMap<string, readonly
   return new Map(status.nodes.map(({ id, running }) => [id, running.flatMap(leftAlone)]));
 }
 
+/** Returns whether a monitor of this primitive has one of these values of `on-fail`, even while it is unmanaged. */
+export function hasOnFail(
+  status: ClusterStatus,
+  leaf: ResourceState,
+  values: readonly string[],
+): boolean {
+  return operationsOf(leaf).some((op) => {
+    if (attr(op, "name") !== "monitor") return false;
+    const { meta } = defineOperation(contextOf(status), leaf, undefined, "monitor", intervalOf(op));
+    return values.includes(meta.get("on-fail")?.toLowerCase() ?? "");
+  });
+}
+
 /** Returns the primitives that a failed monitor or a lost ticket blocks, even while they are unmanaged. */
 export function blockableIn(status: ClusterStatus): ReadonlySet<string> {
-  const context = contextOf(status);
-  const found = new Set(freezesIn(status).map(({ name }) => name));
-  for (const leaf of status.resources.flatMap(leavesOf)) {
-    const blocks = (op: XmlElement): boolean => {
-      if (attr(op, "name") !== "monitor") return false;
-      const { meta } = defineOperation(context, leaf, undefined, "monitor", intervalOf(op));
-      return meta.get("on-fail")?.toLowerCase() === "block";
-    };
-    if (operationsOf(leaf).some(blocks)) found.add(leaf.name);
-  }
-  return found;
+  const leaves = status.resources.flatMap(leavesOf);
+  const blocking = leaves.filter((leaf) => hasOnFail(status, leaf, ["block"]));
+  return new Set([...freezesIn(status), ...blocking].map(({ name }) => name));
 }

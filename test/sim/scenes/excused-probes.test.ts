@@ -184,6 +184,38 @@ test("on-fail=stop counts for a service that has died while it was unmanaged", (
   expect(stage.hostsOf("db")).toBe("");
 });
 
+test.each(["", "on-fail=ignore"])(
+  "a service with %p stays if it was restarted by hand since its last monitor",
+  (onFail) => {
+    const stage = Stage.open(`${DEVICE}\n${DB.replace("2s", `20s ${onFail}`)}`);
+    const { agents } = stage.world;
+    stage.configure("rsc_defaults is-managed=false");
+    stage.pass(5);
+    agents.die(stage.world.now, 7, "db");
+    stage.pass(25);
+    agents.startByHand(7, "db");
+    agents.exitOf = (run, usual) =>
+      run.resource === "db" && run.action === "monitor" && hostOf(run) === "server8" ? 6 : usual;
+    stage.configure("rsc_defaults is-managed=true");
+    stage.pass(60);
+    expect(stage.hostsOf("db")).toBe("server7");
+  },
+);
+
+test.failing("An instance that was moved by hand to a banned node can exceed clone-max", () => {
+  const places = "location one all 50: server6\nlocation away all -inf: server8";
+  const stage = Stage.open(`${DEVICE}\n${CLONE} meta clone-max=2\n${places}`);
+  maintain(stage, "c1", 1, () => {
+    move(stage, "c1", 7);
+    stage.configure("location other all -inf: server7");
+    stage.workload.cleanUp(stage.node("server6"), stage.node("server7"), "c1");
+  });
+  stage.pass(20);
+  stage.configure("location other all 50: server7");
+  stage.pass(30);
+  expect(stage.hostsOf("c1")).toBe("server6 server7");
+});
+
 test.failing("A broken agent on a passive node can stop a service when a maintenance ends", () => {
   const stage = Stage.open(
     `${DEVICE}\n${DB}\nlocation never db resource-discovery=never 1: server7`,

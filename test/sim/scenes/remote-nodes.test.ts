@@ -251,11 +251,14 @@ test("a connection that cannot move stays where it is, is monitored, and moves a
 });
 
 test("a remote host that is lost during its first probes is fenced when its monitor fails, long before the probes time out", () => {
-  const scene = new Scene(`${FENCING}\nop_defaults timeout=120s`);
+  const more = [1, 2, 3, 4].map((n) => `primitive s${n} ocf:pacemaker:Dummy`).join("\n");
+  const scene = new Scene(
+    `${FENCING}\n${more}\nproperty node-action-limit=4\nop_defaults timeout=120s`,
+  );
   const { stage, world } = scene;
   world.agents.durationOf = ({ action }) => (action === "monitor" ? 2000 : undefined);
   world.crash(stage.node("server6"));
-  stage.until("db is probed", () => stage.count("operation db_monitor_0 on far") > 0);
+  stage.until("far is probed", () => stage.count("_monitor_0 on far") > 0);
   world.remotes.crash(scene.far);
   stage.until("db runs on a member", () => scene.db.some((id) => id !== FAR), 20);
 });

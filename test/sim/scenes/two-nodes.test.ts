@@ -66,3 +66,54 @@ test("the node that waits gains no time if only it has read its list in advance"
   stage.pass(40);
   expect(world.power.calls.map(({ target }) => target)).toEqual(["server7"]);
 });
+
+const AGENT_DELAY = `primitive F6 stonith:fence_sim params hosts=server6 delay=10
+primitive F7 stonith:fence_sim params hosts=server7
+location l6 F6 -inf: server6
+location l7 F7 -inf: server7`;
+
+/**
+ * Splits a pair, and returns the nodes that are up afterwards. Times are in seconds, and the switch acts `cut` after a node has told it to.
+ * With `isBusy`, server6 cannot read its list in advance.
+ */
+function survivors(configuration, { status, lists, cut = 2, isBusy = false }) {
+  const stage = Stage.open("", { nodes: 2, isTwoNode: true });
+  const { world } = stage;
+  const run = world.power.run.bind(world.power);
+  let isRefused = isBusy;
+  world.power.callMs = 20;
+  world.power.run = (call, then, from) => {
+    if (call.action === "reboot") {
+      const delay = Number(/^delay=(\d+)/m.exec(call.input)?.[1] ?? 0);
+      return world.after(1000 * delay, () => {
+        if (stage.node(from).isUp) world.after(1000 * cut, () => run(call, then, from));
+      });
+    }
+    const isFirst = from === "server6";
+    const ms = 1000 * ({ status, list: lists[isFirst ? 0 : 1] }[call.action] ?? 0);
+    const fails = isRefused && isFirst && call.action === "list";
+    const input = fails ? "action=monitor\nmonitor=fails\n" : call.input;
+    if (ms < call.timeoutMs) return world.after(ms, () => run({ ...call, input }, then, from));
+    const end = { kind: "job-done", job: call.job, timedOut: true, stdout: "", stderr: "" };
+    world.after(call.timeoutMs, () => then({ ...end, execMs: call.timeoutMs }));
+  };
+  stage.configure(configuration);
+  stage.pass(130);
+  isRefused = false;
+  world.network.partition(new Set([6]), new Set([7]));
+  stage.pass(50);
+  return world.nodes.flatMap(({ isUp, name }) => (isUp ? name : [])).join(" ");
+}
+
+test.each([
+  [{ status: 6, lists: [6, 6], cut: 6 }, "server6"],
+  [{ status: 6, lists: [12, 7] }, "server6"],
+  [{ status: 1, lists: [25, 15] }, "server6"],
+  [{ status: 600, lists: [1, 1], cut: 6 }, "server7"],
+])("one node survives a device with the times %j", (times, survivor) => {
+  expect(survivors(DEVICE, times)).toBe(survivor);
+});
+
+test("a node whose agent has the delay gains no time from its list either", () => {
+  expect(survivors(AGENT_DELAY, { status: 0, lists: [10, 10], isBusy: true })).toBe("server6");
+});

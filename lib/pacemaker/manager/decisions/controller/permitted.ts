@@ -181,8 +181,9 @@ export class Permit {
     );
     if (isWaiting) return { ...graph, synapses };
     if (synapses.length === 0 || !hasMore) return graph;
+    // The probes could fill the node's limit of actions.
     const monitors = readyConnectionMonitors(graph, this.context.doc);
-    return { ...graph, synapses: [...synapses, ...monitors] };
+    return { ...graph, synapses: [...monitors, ...synapses] };
   }
 
   private fencingOfPeer({ synapses }: TransitionGraph): readonly Synapse[] {

@@ -27,13 +27,15 @@ export function hasOpenFailure(history: XmlElement): boolean {
 /**
  * Like `hasOpenFailure`, but false for the probe of a node without the software, and for a monitor that may have succeeded since: a
  * maintenance deletes the entry that would show that.
+ * @param countsMonitors false leaves out all failures of recurring monitors
  */
-export function isFailing(history: XmlElement): boolean {
+export function isFailing(history: XmlElement, countsMonitors = true): boolean {
   if (!hasOpenFailure(history)) return false;
   const failure = parseOperation(childById(history, `${idOf(history)}_last_failure_0`)!);
   const wasAbsent = isProbe(failure) && failure.expectedRc === Exit.notRunning;
   if (isKnownDown(history)) return !(wasAbsent && failure.rc === Exit.notInstalled);
   if (failure.intervalMs === 0) return true;
+  if (!countsMonitors) return false;
   const monitor = childById(history, `${idOf(history)}_monitor_${failure.intervalMs}`);
   const changedAt = (entry: XmlElement): number => Number(attr(entry, "last-rc-change") ?? 0);
   return monitor !== undefined && changedAt(monitor) <= changedAt(failure.xml);

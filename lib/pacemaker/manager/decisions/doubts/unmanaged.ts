@@ -13,7 +13,7 @@ import { isProbedOn, mayEverRunOn } from "../../../scheduler/constraints/possibl
 import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.ts";
 import { withNeeded } from "../../../status/dependencies.ts";
 import { parseOperation } from "../../../status/history.ts";
-import { blockableIn } from "../../../status/left-alone.ts";
+import { blockableIn, hasOnFail } from "../../../status/left-alone.ts";
 import { isProbe } from "../../../status/results.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../../status/tree.ts";
@@ -62,6 +62,9 @@ const servicesIn = memoized(({ status }: Configured): ReadonlyMap<string, Resour
 });
 
 const blockable = memoized(({ status }: Configured) => blockableIn(status));
+
+/** The values of `on-fail` that demand more than a restart, which a probe would bring about as well. */
+const BEYOND_RESTART = ["stop", "fence", "standby", "restart-container"];
 
 const AS_PRIMARY = "=Promoted";
 /** Returns the mark for the role in a history. A node that cannot be asked may lose it before that for the history itself. */
@@ -305,11 +308,13 @@ export class Unmanaged {
     const { configured } = this;
     const primitive = configured && servicesIn(configured).get(resource);
     if (configured === undefined || primitive === undefined) return [];
+    // A probe can replace the entry of a failed monitor, but only it finds a copy that was restarted by hand.
+    const countsMonitors = hasOnFail(configured.status, primitive, BEYOND_RESTART);
     return nodeStates(this.context.doc).flatMap((state): readonly Doubt[] => {
       const [node, history] = [nameIn(state), historyIn(state, resource)];
       const isDue =
         isRunning(history) &&
-        !isFailing(history) &&
+        !isFailing(history, countsMonitors) &&
         !this.mayBeBlocked(history) &&
         this.isInReach(node) &&
         this.keepsHistory(node) &&

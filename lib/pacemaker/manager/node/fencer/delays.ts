@@ -117,7 +117,7 @@ export class Delays {
 
   /** Returns whether this node fences its lost peer without any delay, and so must be done before the peer's delay ends. */
   actsFirst(device: Device, target: string): boolean {
-    return this.isDuel(target) && this.of(device, target).maxMs === 0;
+    return this.isDuel(target) && this.of(device, target).maxMs + device.agentDelayMs === 0;
   }
 
   get isPair(): boolean {

@@ -164,7 +164,7 @@ export class Fencer {
     this.context.after("fence-devices", PREPARATION_MS, () => {
       for (const device of this.devices.all)
         this.calls.whenKnown(device, () => {
-          if (this.delays.isPair) this.reach.prepare(device);
+          if (this.delays.isPair) this.reach.prepare(device, this.timeoutMs);
         });
     });
   }

@@ -16,10 +16,8 @@ import { neverLeads } from "./topology.ts";
 
 /** How long a list counts. Machines move between devices, and some agents report a machine that they lack as off. */
 const LIST_MS = 60_000;
-/** How long a status may take in place of a list: half of the delay in a pair. */
-const URGENT_MS = 5000;
-/** A list that is read in advance holds up the device's other calls. */
-const ADVANCE_MS = 20_000;
+/** How long a status may take in place of a list. It is twice the delay in a pair, so that a node which gives up acts well after its peer. */
+const URGENT_MS = 20_000;
 const ON = 0;
 const OFF = 2;
 
@@ -175,12 +173,12 @@ export class Reach {
   }
 
   /** Reads a device's first list in advance. It counts as old at once, so it only tells whose status is worth asking for. */
-  prepare(device: Device): void {
+  prepare(device: Device, timeoutMs: Millis): void {
     if (this.checkOf(device) !== "dynamic-list" || this.lists.has(device.id)) return;
     const awaited: HostList = { names: new Set(), at: -Infinity };
     this.lists.set(device.id, awaited);
-    const timeoutMs = Math.min(ADVANCE_MS, device.timeoutMs("list", ADVANCE_MS));
-    this.calls.begin({ device, action: "list", timeoutMs }, ({ isDone, output }) => {
+    const call: Call = { device, action: "list", timeoutMs: device.timeoutMs("list", timeoutMs) };
+    this.calls.begin(call, ({ isDone, output }) => {
       if (this.lists.get(device.id) !== awaited) return;
       if (isDone) this.lists.set(device.id, { ...awaited, names: listedHosts(output) });
       else this.lists.delete(device.id);

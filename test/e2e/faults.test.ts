@@ -8,6 +8,7 @@ import { isMissing, isNotRoot } from "../missing.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { allOnline, makeService, servedBy, settledHolder, startNodes, status } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
+import { retried } from "./wait.ts";
 
 const skip = whyNot(["iproute2"]);
 if (skip !== undefined) console.log(`skipped: faults on lab hosts: ${skip}`);
@@ -144,8 +145,11 @@ describe.skipIf(skip !== undefined)("faults", () => {
   test.skipIf(cannotSearch)("monitoring finds the daemons by their names", async () => {
     const again = await managerPid();
     const found = "pgrep -x pacemakerd && pidof pacemakerd && pidof corosync && pgrep -x corosync";
-    const [first, second, ring, same] = (await lab.must(holder, found)).split("\n");
-    expect([first, second, ring]).toEqual([again, again, same]);
+    // The process of an agent has the daemon's name from its fork until its exec.
+    await retried(2000, async () => {
+      const [first, second, ring, same] = (await lab.must(holder, found)).split("\n");
+      expect([first, second, ring]).toEqual([again, again, same]);
+    });
   });
 
   test("when corosync is killed, its node stops its resources, another takes over, and corosync is restarted", async () => {

@@ -9,7 +9,7 @@ if (skip !== undefined) console.log(`skipped: the cluster's own units: ${skip}`)
 setDefaultTimeout(600_000);
 
 const RUNS = "crm_mon -1 | grep 'Started server6'";
-const IN_UNIT = 'test "$(pidof pacemakerd)" = "$(systemctl show --value -p MainPID pacemaker)"';
+const IN_UNIT = 'test "$(pgrep -ox pacemakerd)" = "$(systemctl show --value -p MainPID pacemaker)"';
 
 describe.skipIf(skip !== undefined)("after crm cluster init", () => {
   let lab: Lab;
@@ -29,8 +29,8 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
 
   test("the manager runs in its unit, with corosync's log and environment", async () => {
     expect(await states()).toBe("active active inactive");
-    await must(`${IN_UNIT} && grep -z OF_DROP_IN /proc/$(pidof pacemakerd)/environ`);
-    await must("grep -z QUORATE_LOGFORM /proc/$(pidof pacemakerd)/environ");
+    await must(`${IN_UNIT} && grep -z OF_DROP_IN /proc/$(pgrep -ox pacemakerd)/environ`);
+    await must("grep -z QUORATE_LOGFORM /proc/$(pgrep -ox pacemakerd)/environ");
     await must("test -S /run/crm/cib_ro && test -s /etc/pacemaker/authkey");
   });
 
@@ -53,17 +53,17 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
   });
 
   test("a manager that hangs is killed and returns, but a pause of the cluster's daemons kills none", async () => {
-    const before = (await must("pidof pacemakerd")).trim();
-    const both = `$(pidof corosync) ${before}`;
+    const before = (await must("pgrep -ox pacemakerd")).trim();
+    const both = `$(pgrep -ox corosync) ${before}`;
     await must(`kill -STOP ${both}; sleep 45; kill -CONT ${both}; sleep 3`);
-    await until(`${RUNS} && test "$(pidof pacemakerd)" = ${before}`);
+    await until(`${RUNS} && test "$(pgrep -ox pacemakerd)" = ${before}`);
     await must(`kill -STOP ${before}; sleep 38; test -e /proc/${before}`);
     await until(`test ! -e /proc/${before} && ${RUNS} && ${IN_UNIT}`);
     await must("rm /run/pacemaker.failures");
   });
 
   test("both return after a crash of corosync", async () => {
-    const before = await must("pidof pacemakerd; pkill -9 -x corosync");
+    const before = await must("pgrep -ox pacemakerd; pkill -9 -x corosync");
     await until(`test ! -e /proc/${before.trim()} && ${RUNS} && ${IN_UNIT}`);
   });
 
@@ -98,7 +98,7 @@ describe.skipIf(skip !== undefined)("after crm cluster init", () => {
   test("a corosync in the root control group still uses the manager's unit", async () => {
     await must(`set -e; systemctl stop corosync; cd /etc/corosync; cp corosync.conf good
       printf 'system {\\nmove_to_root_cgroup: yes\\n}\\n' >> corosync.conf; systemctl start corosync`);
-    await until(`${RUNS} && ${IN_UNIT} && ! grep ^0::.*service /proc/$(pidof corosync)/cgroup`);
+    await until(`${RUNS} && ${IN_UNIT} && ! grep ^0::.*service /proc/$(pgrep -ox corosync)/cgroup`);
     await must("cd /etc/corosync; mv good corosync.conf; systemctl restart corosync");
     await until(RUNS);
   });

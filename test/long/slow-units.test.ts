@@ -37,7 +37,7 @@ describe.skipIf(skip !== undefined)("on a host", () => {
       await host.must("crm -w configure primitive slow systemd:slow");
       await host.must("touch /run/hold; systemctl stop --no-block corosync");
       await host.until("the stop has begun", "systemctl is-active slow | grep deactivating");
-      const before = await host.must("pidof pacemakerd");
+      const before = await host.must("pgrep -ox pacemakerd");
       await host.must("systemctl start --no-block corosync; rm /run/hold");
       await host.until("the manager has ended", `test ! -e /proc/${before.trim()}`);
       await host.until(

@@ -10,7 +10,7 @@ import { INSTALL_MS, onAll, onDebian, settled } from "./stage.ts";
 /** What QEMU's kvm64 looks like to the packages. */
 export const OLD_PROCESSOR = `sed 's/ sse4_2//' /proc/cpuinfo > /run/cpuinfo && mount --bind /run/cpuinfo /proc/cpuinfo`;
 
-const STATE = `pidof corosync pacemakerd; dpkg-query -W -f '\${Status}\\n' ${ORIGINALS}; ls /usr/local/sbin /usr/lib`;
+const STATE = `pgrep -ox corosync; pgrep -ox pacemakerd; dpkg-query -W -f '\${Status}\\n' ${ORIGINALS}; ls /usr/local/sbin /usr/lib`;
 
 export async function refusal(packages: Packages): Promise<void> {
   const { folder, current } = packages;

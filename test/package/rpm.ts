@@ -32,7 +32,7 @@ type System = (typeof SYSTEMS)[keyof typeof SYSTEMS];
 
 /** zypper has no setting that takes the default answers. */
 const PRELUDE = `zypper() { command zypper --non-interactive "$@"; }; set -ex`;
-const DAEMONS = "pidof corosync pacemakerd";
+const DAEMONS = "{ pgrep -ox corosync; pgrep -ox pacemakerd; } | grep .";
 const NOTE_DAEMONS = `${DAEMONS} > /root/daemons`;
 const SAME_DAEMONS = `${DAEMONS} | cmp - /root/daemons`;
 const DLM_LINK = "/usr/local/sbin/dlm_stonith";

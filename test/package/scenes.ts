@@ -62,7 +62,7 @@ const DATA =
 async function askForOriginals(lab: Lab, packages: Packages): Promise<void> {
   const first = lab.hosts[0]!;
   const state =
-    "pidof corosync pacemakerd; dpkg-query -W quorate; crm --version; ls /etc/corosync /etc/default /etc/init.d; dpkg-divert --list | sort";
+    "pgrep -ox corosync; pgrep -ox pacemakerd; dpkg-query -W quorate; crm --version; ls /etc/corosync /etc/default /etc/init.d; dpkg-divert --list | sort";
   const before = await lab.must(first, state);
   await onAll(lab, packages, `apt-get install ${ORIGINALS} && apt-get dist-upgrade`);
   const version = "$(apt-cache madison corosync | awk '{ print $3; exit }')";
@@ -199,7 +199,7 @@ async function changeVersion(
   { version, debian }: Packages["current"],
   restart: string,
 ): Promise<void> {
-  const daemons = "pidof corosync pacemakerd";
+  const daemons = "pgrep -ox corosync && pgrep -ox pacemakerd";
   const running = await lab.must(lab.hosts[0]!, daemons);
   await onAll(lab, packages, withToolsInPlace(`${installCommand(debian)} --allow-downgrades`));
   check((await lab.must(lab.hosts[0]!, daemons)) === running, "the package restarted the cluster");
@@ -208,7 +208,7 @@ async function changeVersion(
     for (const other of lab.hosts) await settled(lab, other, "service");
     const said = await lab.must(
       host,
-      "/proc/$(pidof pacemakerd)/exe --version; /proc/$(pidof corosync)/exe --version",
+      "/proc/$(pgrep -ox pacemakerd)/exe --version; /proc/$(pgrep -ox corosync)/exe --version",
     );
     check(
       said.split(`Quorate ${version}`).length === 3,

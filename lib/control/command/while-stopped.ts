@@ -63,21 +63,22 @@ async function write(ports: ControlPorts, { stop, author }: Authored): Promise<b
       return name ? withAuthor(stopping, root, name) : stopping;
     });
   const outcome = await writeAs(author);
-  // An access rule can name the id of the target role.
-  expectDone(author && outcome.kind === "refused" ? await writeAs() : outcome);
+  // An access rule can name the id of the target role. No other refusal may cost the stop its author: nobody would take it back.
+  const isDenied = outcome.kind === "refused" && outcome.isDenied;
+  expectDone(author && isDenied ? await writeAs() : outcome);
   return !isOvertaken;
 }
 
 /** @throws CrmError */
 async function takeBack(ports: ControlPorts, request: Authored): Promise<void> {
   const { stop } = request;
-  const outcome = await changeNewest(ports, "own", ({ root }) => takenBackIn(root, request));
-  const mayOverwrite = outcome.kind === "refused" && stop.ids.length > 0;
-  expectDone(
-    mayOverwrite
-      ? await changeNewest(ports, "own", ({ root }) => stop.overwrittenIn(root))
-      : outcome,
-  );
+  const undone = ({ root }: CibDoc): XmlElement => takenBackIn(root, request);
+  const overwritten = ({ root }: CibDoc): XmlElement => stop.overwrittenIn(root);
+  const outcome = await changeNewest(ports, "own", undone);
+  if (outcome.kind !== "refused") return expectDone(outcome);
+  // A write also fails if the node is cut off meanwhile, and then the next one succeeds.
+  const mayOverwrite = outcome.isDenied && stop.ids.length > 0;
+  expectDone(await changeNewest(ports, "own", mayOverwrite ? overwritten : undone));
 }
 
 async function waitAndFinish(

@@ -5,6 +5,7 @@ import { makePatchset } from "../../../lib/base/xml/patch.ts";
 import { writeXml } from "../../../lib/base/xml/write.ts";
 import { sectionOf, withEmptyStatus } from "../../../lib/pacemaker/cib/document.ts";
 import { changesInWords } from "../../../lib/pacemaker/history/changes.ts";
+import { decodePacemakerFrame } from "../../../lib/wire/ipc/pacemaker.ts";
 import { dummy, SimulatedHost, Terminal, UNFENCED } from "../../lib/support/simulated-host.ts";
 import { isReleaseMissing } from "../../releases/build.ts";
 import { installBeside } from "../releases.ts";
@@ -66,6 +67,23 @@ test.each([
   host.during("stop db", () => stage.world.after(1000, () => happen(stage, stage.node("server6"))));
   await host.crm("resource restart db");
   expect([host.running(100), stored(host)]).toEqual(["db", before]);
+});
+
+test("a restart whose node is cut off during the last write leaves the configuration as it was", async () => {
+  const host = open([DB], 3);
+  const { world } = host.stage;
+  const before = stored(host);
+  const toManager = world.toManager.bind(world);
+  let writes = 0;
+  world.toManager = (sim, event) => {
+    const text = event.kind === "client-request" ? decodePacemakerFrame(event.message).text : "";
+    if (text.includes("cib_apply_diff") && ++writes === 2) world.network.cutOneWay(6, 7);
+    toManager(sim, event);
+  };
+  await new Terminal(host.stage, "server7").crm("resource restart db");
+  expect(writes).toBe(3);
+  world.network.heal();
+  expect([host.running(60), stored(host)]).toEqual(["db", before]);
 });
 
 test("a node that comes back alone with the stop changes nothing", async () => {

@@ -112,4 +112,5 @@ test.each([
   ["moved-by-hand-in-maintenance", "off6 manager8 manage@10"],
   ["device", "unmanage disable off7"],
   ["migration", "move6 cut6@1824 repair hangstart@19 standby6@3347"],
+  ["fenced", "cut6to7 restart@10"],
 ])("no judge objects to %s, %s", judged);

@@ -4,6 +4,7 @@ import type { Millis } from "../../base/core.ts";
 import type { Rejection } from "../../base/error.ts";
 import { CrmError, isRejection, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
+import { listText } from "../../base/list-text.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectCib } from "../../client/cib.ts";
@@ -72,13 +73,14 @@ async function write(ports: ControlPorts, { stop, author }: Authored): Promise<b
 /** @throws CrmError */
 async function takeBack(ports: ControlPorts, request: Authored): Promise<void> {
   const { stop } = request;
-  const undone = ({ root }: CibDoc): XmlElement => takenBackIn(root, request);
-  const overwritten = ({ root }: CibDoc): XmlElement => stop.overwrittenIn(root);
-  const outcome = await changeNewest(ports, "own", undone);
-  if (outcome.kind !== "refused") return expectDone(outcome);
-  // A write also fails if the node is cut off meanwhile, and then the next one succeeds.
-  const mayOverwrite = outcome.isDenied && stop.ids.length > 0;
-  expectDone(await changeNewest(ports, "own", mayOverwrite ? overwritten : undone));
+  const outcome = await changeNewest(ports, "own", ({ root }) => takenBackIn(root, request));
+  if (outcome.kind !== "refused" || stop.ids.length === 0) return expectDone(outcome);
+  const again = ({ root }: CibDoc): XmlElement => {
+    if (outcome.isDenied) return stop.overwrittenIn(root);
+    // A write that fails for a full disk, or because the node is cut off, may be in effect.
+    return stop.overruledIn(root).length === stop.ids.length ? root : takenBackIn(root, request);
+  };
+  expectDone(await changeNewest(ports, "own", again));
 }
 
 async function waitAndFinish(
@@ -134,6 +136,15 @@ export async function withSignalsNoted<Result>(
   return await (session.uninterrupted?.(run) ?? run()).finally(dropSignals);
 }
 
+/** The write that deletes can fail, as for a full disk, and be in effect all the same. */
+async function deletionText(ports: ControlPorts, ids: readonly string[]): Promise<string> {
+  const { root } = await ports.cib.query();
+  const gone = ids.filter((id) => !findObject(root, id));
+  return gone.length === 0
+    ? "Nothing was deleted, and the stop is taken back"
+    : `The configuration no longer has ${listText(gone)}`;
+}
+
 /** Takes the stop back after an error, and returns the error with the outcome of that. */
 async function afterFailure(
   ports: ControlPorts,
@@ -142,11 +153,9 @@ async function afterFailure(
 ): Promise<CrmError> {
   const { ids } = request.stop;
   const remedy = ids.length > 0 ? `"crm resource start ${ids.join(" ")}"` : '"crm resource clear"';
-  const rest = await takeBack(ports, request).then(
-    () =>
-      request.finish ? "Nothing was deleted, and the stop is taken back" : "The stop is taken back",
-    () => `The stop could not be taken back; ${remedy} does that`,
-  );
+  const rest = await takeBack(ports, request)
+    .then(() => (request.finish ? deletionText(ports, ids) : "The stop is taken back"))
+    .catch(() => `The stop could not be taken back; ${remedy} does that`);
   return new CrmError(
     `${messageOf(error)}. ${rest}`,
     error instanceof CrmError ? error.exit : Exit.error,

@@ -69,21 +69,56 @@ test.each([
   expect([host.running(100), stored(host)]).toEqual(["db", before]);
 });
 
-test("a restart whose node is cut off during the last write leaves the configuration as it was", async () => {
-  const host = open([DB], 3);
-  const { world } = host.stage;
-  const before = stored(host);
+/** Lets something happen just before a command's second write, which ends its stop. */
+function atSecondWrite({ stage: { world } }, happen) {
   const toManager = world.toManager.bind(world);
-  let writes = 0;
+  const seen = { writes: 0 };
   world.toManager = (sim, event) => {
     const text = event.kind === "client-request" ? decodePacemakerFrame(event.message).text : "";
-    if (text.includes("cib_apply_diff") && ++writes === 2) world.network.cutOneWay(6, 7);
+    if (text.includes("cib_apply_diff") && ++seen.writes === 2) happen(world);
     toManager(sim, event);
   };
+  return seen;
+}
+
+function fillDisks(world) {
+  for (const { disk } of world.nodes) disk.fullness = 1;
+  world.after(20_000, () => {
+    for (const { disk } of world.nodes) disk.fullness = 0;
+  });
+}
+
+test.each([
+  ["its node is cut off", [DB], (world) => world.network.cutOneWay(6, 7), 3],
+  [
+    "the disks are full",
+    [dummy("web", "meta $id=m target-role=Started"), dummy("db", "meta $id-ref=m")],
+    fillDisks,
+    2,
+  ],
+])("a restart changes nothing if %s at its last write", async (_, lines, happen, writes) => {
+  const host = open(lines, 3);
+  const before = [host.running(), stored(host)];
+  const seen = atSecondWrite(host, happen);
   await new Terminal(host.stage, "server7").crm("resource restart db");
-  expect(writes).toBe(3);
-  world.network.heal();
-  expect([host.running(60), stored(host)]).toEqual(["db", before]);
+  expect(seen).toEqual({ writes });
+  host.stage.world.network.heal();
+  expect([host.running(60), stored(host)]).toEqual(before);
+});
+
+test("a deletion that is in effect but not saved says what is gone", async () => {
+  const host = open([DB, WEB], 3);
+  atSecondWrite(host, fillDisks);
+  const { err } = await host.type("apply --yes -", `${UNFENCED}\n${WEB}`);
+  expect(err).toContain("The configuration no longer has db");
+  expect(host.running(60)).toBe("web");
+});
+
+test("a restart keeps a stop that a rule has set for later", async () => {
+  const host = open([dummy("db", "meta rule date gt 2040-01-01 target-role=Stopped")]);
+  const before = stored(host);
+  expect((await host.crm("resource restart db")).exit).toBe(0);
+  expect([host.running(), stored(host)]).toEqual(["db", before]);
 });
 
 test("a node that comes back alone with the stop changes nothing", async () => {

@@ -136,7 +136,7 @@ export async function withSignalsNoted<Result>(
   return await (session.uninterrupted?.(run) ?? run()).finally(dropSignals);
 }
 
-/** The write that deletes can fail, as for a full disk, and be in effect all the same. */
+/** Says whether the resources are gone: on a full disk, a deletion can report an error and still take effect. */
 async function deletionText(ports: ControlPorts, ids: readonly string[]): Promise<string> {
   const { root } = await ports.cib.query();
   const gone = ids.filter((id) => !findObject(root, id));

@@ -24,8 +24,14 @@ export type CommitOutcome =
   | { readonly kind: "done" }
   /** Someone else has changed the configuration since it was read; nothing was written. */
   | { readonly kind: "stale"; readonly read: CibVersion; readonly current: CibDoc }
-  /** `isDenied`: by the access rules. */
-  | { readonly kind: "refused"; readonly text: string; readonly isDenied?: boolean };
+  | {
+      readonly kind: "refused";
+      readonly text: string;
+      /** By the access rules. */
+      readonly isDenied?: boolean;
+      /** The write has timed out, or was not saved. */
+      readonly mayBeInEffect?: boolean;
+    };
 
 /** The configuration this shell works on. */
 export interface CibPort {

@@ -72,8 +72,13 @@ export const changedMeanwhile = (): CrmError =>
 /** The access rules do not allow a change. */
 export class DeniedChange extends CrmError {}
 
+/** A write has failed, but may be in effect. */
+export class UnconfirmedChange extends CrmError {}
+
 /** @throws CrmError unless the change was written */
 export function expectDone(outcome: CommitOutcome): void {
+  if (outcome.kind === "refused" && outcome.mayBeInEffect)
+    throw new UnconfirmedChange(outcome.text);
   if (outcome.kind === "refused")
     throw new (outcome.isDenied ? DeniedChange : CrmError)(outcome.text);
   if (outcome.kind === "stale") throw changedMeanwhile();

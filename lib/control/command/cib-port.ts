@@ -3,6 +3,7 @@
  * the version that the shell read, so they never overwrite another change of the configuration. Status updates do not matter.
  */
 
+import { Errno } from "../../base/errno.ts";
 import { CrmError } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
 import { exitOfResult, Rc, resultText } from "../../base/result-code.ts";
@@ -64,6 +65,9 @@ function nextVersion(now: CibDoc, edited: CibDoc): XmlElement {
 /** Result codes for a patch that is based on another version. */
 const staleCodes = new Set<number>([Rc.diffFailed, Rc.oldData, Rc.diffResync]);
 
+/** Result codes for a write that the other nodes have not confirmed, or that no disk has saved (lib/SAFETY.md "Safety rules" 4). */
+const unconfirmedCodes = new Set<number>([Errno.ETIME, Errno.ENOSPC, Errno.EIO]);
+
 async function commitTo(store: Store, base: CibDoc, edited: CibDoc): Promise<CommitOutcome> {
   for (let attempt = 1; ; attempt++) {
     // Normally nothing has changed since the version was read; if it has, the patch is refused.
@@ -75,10 +79,12 @@ async function commitTo(store: Store, base: CibDoc, edited: CibDoc): Promise<Com
     if (patchset === undefined) return { kind: "done" };
     const { rc, why } = await store.patch(patchset);
     if (rc === 0) return { kind: "done" };
-    if (!staleCodes.has(rc) || attempt === MAX_ATTEMPTS) {
-      const isDenied = exitOfResult(rc) === Exit.insufficientPrivileges;
-      return { kind: "refused", text: why ?? resultText(rc), ...(isDenied && { isDenied }) };
-    }
+    if (staleCodes.has(rc) && attempt < MAX_ATTEMPTS) continue;
+    const text = why ?? resultText(rc);
+    if (store.live && unconfirmedCodes.has(Math.abs(rc)))
+      return { kind: "refused", text: `${text}; the change may be in effect`, mayBeInEffect: true };
+    const isDenied = exitOfResult(rc) === Exit.insufficientPrivileges;
+    return { kind: "refused", text, ...(isDenied && { isDenied }) };
   }
 }
 

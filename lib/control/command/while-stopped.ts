@@ -4,7 +4,6 @@ import type { Millis } from "../../base/core.ts";
 import type { Rejection } from "../../base/error.ts";
 import { CrmError, isRejection, messageOf } from "../../base/error.ts";
 import { Exit } from "../../base/exit.ts";
-import { listText } from "../../base/list-text.ts";
 import type { XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
 import { connectCib } from "../../client/cib.ts";
@@ -16,7 +15,7 @@ import type { CibDoc } from "../../pacemaker/cib/document.ts";
 import { withAuthor, withoutAuthor, withoutStopsOf } from "../../pacemaker/status/own-stops.ts";
 import type { ClusterStatus } from "../../pacemaker/status/state.ts";
 import { onSignals } from "../../runtime/signals.ts";
-import { changedMeanwhile, changeNewest, expectDone } from "../change/commit.ts";
+import { changedMeanwhile, changeNewest, expectDone, UnconfirmedChange } from "../change/commit.ts";
 import type { ControlPorts } from "../change/ports.ts";
 import type { OwnStop } from "../verbs/own-stop.ts";
 import { untilRest } from "./settling.ts";
@@ -136,15 +135,6 @@ export async function withSignalsNoted<Result>(
   return await (session.uninterrupted?.(run) ?? run()).finally(dropSignals);
 }
 
-/** Says whether the resources are gone: on a full disk, a deletion can report an error and still take effect. */
-async function deletionText(ports: ControlPorts, ids: readonly string[]): Promise<string> {
-  const { root } = await ports.cib.query();
-  const gone = ids.filter((id) => !findObject(root, id));
-  return gone.length === 0
-    ? "Nothing was deleted, and the stop is taken back"
-    : `The configuration no longer has ${listText(gone)}`;
-}
-
 /** Takes the stop back after an error, and returns the error with the outcome of that. */
 async function afterFailure(
   ports: ControlPorts,
@@ -153,8 +143,12 @@ async function afterFailure(
 ): Promise<CrmError> {
   const { ids } = request.stop;
   const remedy = ids.length > 0 ? `"crm resource start ${ids.join(" ")}"` : '"crm resource clear"';
+  const ofDeletion =
+    error instanceof UnconfirmedChange
+      ? 'If "crm status" still shows what was to be deleted, repeat the command'
+      : "Nothing was deleted, and the stop is taken back";
   const rest = await takeBack(ports, request)
-    .then(() => (request.finish ? deletionText(ports, ids) : "The stop is taken back"))
+    .then(() => (request.finish ? ofDeletion : "The stop is taken back"))
     .catch(() => `The stop could not be taken back; ${remedy} does that`);
   return new CrmError(
     `${messageOf(error)}. ${rest}`,
@@ -177,7 +171,12 @@ export async function whileStopped(
     const author = given.stop.keepsConstraints ? await presence.asAuthor() : undefined;
     const request = { ...given, author };
     return await withSignalsNoted(session, async (isInterrupted) => {
-      if (!(await write(ports, request))) return false;
+      const isWritten = await write(ports, request).catch(async (error: unknown) => {
+        // The stop before a deletion can lack an author, so the cluster would not take it back.
+        const mayStay = error instanceof UnconfirmedChange && request.finish;
+        throw mayStay ? await afterFailure(ports, request, error) : error;
+      });
+      if (!isWritten) return false;
       await waitAndFinish(session, ports, request, isInterrupted).catch(async (error: unknown) => {
         throw await afterFailure(ports, request, error);
       });

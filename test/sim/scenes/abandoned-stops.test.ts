@@ -69,13 +69,13 @@ test.each([
   expect([host.running(100), stored(host)]).toEqual(["db", before]);
 });
 
-/** Lets something happen just before a command's second write, which ends its stop. */
-function atSecondWrite({ stage: { world } }, happen) {
+/** Lets something happen just before a command's write. The first makes its stop, and the second ends it. */
+function atWrite(number, { stage: { world } }, happen) {
   const toManager = world.toManager.bind(world);
   const seen = { writes: 0 };
   world.toManager = (sim, event) => {
     const text = event.kind === "client-request" ? decodePacemakerFrame(event.message).text : "";
-    if (text.includes("cib_apply_diff") && ++seen.writes === 2) happen(world);
+    if (text.includes("cib_apply_diff") && ++seen.writes === number) happen(world);
     toManager(sim, event);
   };
   return seen;
@@ -99,19 +99,48 @@ test.each([
 ])("a restart changes nothing if %s at its last write", async (_, lines, happen, writes) => {
   const host = open(lines, 3);
   const before = [host.running(), stored(host)];
-  const seen = atSecondWrite(host, happen);
+  const seen = atWrite(2, host, happen);
   await new Terminal(host.stage, "server7").crm("resource restart db");
   expect(seen).toEqual({ writes });
   host.stage.world.network.heal();
   expect([host.running(60), stored(host)]).toEqual(before);
 });
 
-test("a deletion that is in effect but not saved says what is gone", async () => {
-  const host = open([DB, WEB], 3);
-  atSecondWrite(host, fillDisks);
-  const { err } = await host.type("apply --yes -", `${UNFENCED}\n${WEB}`);
-  expect(err).toContain("The configuration no longer has db");
-  expect(host.running(60)).toBe("web");
+const REPEAT = /the change may be in effect\. If .* repeat the command/;
+
+test.each([
+  ["that runs", [DB, WEB], 2],
+  ["that another one needs", [DB, WEB, "colocation c inf: web db"], 2],
+  ["that leads a group", [DB, WEB, "group g db web"], 2],
+  ["that is disabled", [dummy("db", "meta target-role=Stopped"), WEB], 1],
+])(
+  "the deletion of a resource %s is in effect but not saved, and says so",
+  async (_, lines, last) => {
+    const host = open(lines, 3);
+    atWrite(last, host, fillDisks);
+    expect((await host.type("apply --yes -", `${UNFENCED}\n${WEB}`)).err).toMatch(REPEAT);
+    expect([host.running(60), stored(host).join().includes('"db"')]).toEqual(["web", false]);
+  },
+);
+
+test("a deletion takes back its stop and its constraints if the disks are full at its first write", async () => {
+  const host = open([DB, WEB, "colocation c inf: web db"], 3);
+  const before = [host.running(), stored(host)];
+  atWrite(1, host, fillDisks);
+  expect((await host.type("apply --yes -", `${UNFENCED}\n${WEB}`)).err).toMatch(REPEAT);
+  expect([host.running(60), stored(host)]).toEqual(before);
+});
+
+test("a deletion whose node is cut off at its first write names a remedy that works", async () => {
+  const host = open([DB, WEB, "colocation c inf: web db"], 3);
+  const apply = () =>
+    new Terminal(host.stage, "server7").type("apply --yes -", `${UNFENCED}\n${WEB}`);
+  atWrite(1, host, (world) => world.network.cutOneWay(6, 7));
+  expect((await apply()).err).toMatch(REPEAT);
+  host.stage.world.network.heal();
+  host.stage.pass(60);
+  expect(await apply()).toMatchObject({ exit: 0 });
+  expect([host.running(), stored(host).join().includes('"db"')]).toEqual(["web", false]);
 });
 
 test("a restart keeps a stop that a rule has set for later", async () => {

@@ -84,7 +84,7 @@ class Run {
         const change = await review(ports, "own", { base: effect.base, root: effect.edited.root });
         const outcome = await commitChange(ports, change, true).catch(unlessAway);
         this.hasWritten ||= outcome?.kind === "done";
-        return outcome?.kind === "refused" && this.say(`A change was refused: ${outcome.text}`);
+        return outcome?.kind === "refused" && this.say(`A change has failed: ${outcome.text}`);
       }
       case "clean-up": {
         const { resource, node } = effect.failure;

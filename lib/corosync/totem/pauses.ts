@@ -28,7 +28,7 @@ export function detectPause(ring: RingState): void {
   if (!ring.active || paused <= timers.tokenMs / 5 + timers.tokenMs / 2) return;
   ring.log("notice", pauseLine(paused));
   ring.pauseCheckedAt = now;
-  ring.ignoreJoinsUntil = now + STALE_JOINS_MS;
+  ring.pausedAt = now;
   if (!isHeldTogether(ring) || now - ring.visitedAt <= timers.tokenMs + timers.consensusMs) return;
   ring.wokeAt = now;
   ring.answers = new Map(ring.members.map((id) => [id, Number.NEGATIVE_INFINITY]));
@@ -37,7 +37,7 @@ export function detectPause(ring: RingState): void {
 /** Returns whether joins may have been sent before a pause of this process. */
 export function mayPredatePause(ring: RingState): boolean {
   detectPause(ring);
-  return ring.now < ring.ignoreJoinsUntil;
+  return ring.now < ring.pausedAt + STALE_JOINS_MS;
 }
 
 /** Returns whether a token has waited out a long pause in the socket. It proves nothing, and must not put off the overdue token timer. */

@@ -4,6 +4,7 @@
  * ../fencing-mutants.ts removes these conditions from the core.
  */
 import { expect, test } from "bun:test";
+import { TIMERS } from "../timers.ts";
 import { DEVICE, Stage, settled, WEB } from "./stage.ts";
 
 const WEB_IN_MINORITY = WEB.replace("server7", "server8");
@@ -40,6 +41,44 @@ test("a node that was only unreachable is spared", () => {
     server6: server8 was only unreachable and is back: cancelled its fencing (reboot)`);
   expect(stage.world.power.calls).toEqual([]);
   stage.shows("server6", settled(undefined, "server8"));
+});
+
+/** A switch fails. Afterwards, server6 and server7 find each other first. */
+function afterSwitchFailure() {
+  const stage = Stage.open(`${DEVICE}\n${WEB_IN_MINORITY}`, TIMERS.new);
+  const { network } = stage.world;
+  split(stage);
+  network.partition(new Set([6]), new Set([7]));
+  stage.pass(20);
+  network.heal();
+  split(stage);
+  stage.untilLogged("Requesting fencing (reboot) of node server8");
+  return stage;
+}
+
+test("after the failure of a switch, a node that is back a second after the others is spared", () => {
+  const stage = afterSwitchFailure();
+  stage.pass(1);
+  stage.world.network.heal();
+  stage.untilRuns("web", "server8");
+  stage.pass(20);
+  expect(stage.world.power.calls).toEqual([]);
+});
+
+test("after the failure of a switch, a node that stays away is fenced after a token timeout", () => {
+  const stage = afterSwitchFailure();
+  const { calls } = stage.world.power;
+  expect(stage.until("the device is called", () => calls.length > 0)).toBeWithin(1.5, 1.8);
+  stage.until("web runs elsewhere", () => /^server[67]$/.test(stage.hostsOf("web")));
+});
+
+test("a majority that has kept its quorum fences at once", () => {
+  const stage = Stage.open(DEVICE, { nodes: 5, ...TIMERS.new });
+  const { network, power } = stage.world;
+  network.partition(new Set([6, 7, 8]), new Set([9, 10]));
+  stage.untilLogged("Requesting fencing (reboot) of node server9");
+  stage.pass(0.2);
+  expect(power.calls).not.toEqual([]);
 });
 
 test("a returning node is fenced if its manager was restarted meanwhile", () => {

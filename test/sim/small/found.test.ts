@@ -113,4 +113,6 @@ test.each([
   ["device", "unmanage disable off7"],
   ["migration", "move6 cut6@1824 repair hangstart@19 standby6@3347"],
   ["fenced", "cut6to7 restart@10"],
+  ["moved-by-hand-in-maintenance", "manage cut6 boot6 cut8 repair"],
+  ["failing-promotion", "failmonitor cut7@817 repair@383 cut7@66"],
 ])("no judge objects to %s, %s", judged);

@@ -12,6 +12,10 @@ export class Absence {
   private ring = "";
   /** When this membership gained quorum; used for nodes that have never been seen. */
   private calmSince: Millis | undefined;
+  /** The nodes of the last ring, if it had no quorum. */
+  private minority: readonly number[] | undefined;
+  /** When a ring without quorum last took in further nodes. */
+  private mergedAt: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: Context,
@@ -45,6 +49,10 @@ export class Absence {
 
   /** It is now known whether this membership has quorum. If not, a lost node may have it. */
   quorumKnown(isQuorate: boolean): void {
+    const { minority, membership } = this;
+    if (minority && membership.ringMembers.some((id) => !minority.includes(id)))
+      this.mergedAt = this.context.now;
+    this.minority = isQuorate ? undefined : membership.ringMembers;
     if (!isQuorate) {
       this.since.clear();
       this.calmSince = undefined;
@@ -55,6 +63,15 @@ export class Absence {
         if (!isHere && !this.since.has(id)) this.since.set(id, this.context.now);
       }
     }
+  }
+
+  /**
+   * For how much longer the lost nodes can be expected back. When a failed network works again, as after the reboot of a switch, the nodes
+   * find each other one by one. Their links take half a token timeout to come up, and their rings a moment more to merge.
+   */
+  get expectedForMs(): Millis {
+    const { now, ringTimers } = this.context;
+    return Math.max(0, Math.ceil(this.mergedAt + ringTimers.tokenMs - now));
   }
 
   /** Returns since when a node has been without quorum. @param nodeId undefined if it was never seen */

@@ -124,6 +124,7 @@ export class Fencer {
     if (owner !== own) {
       context.log("notice", `Forwarding self-fencing request to ${membership.uname(owner)}`);
     }
+    const maySpare = request.isRevocable && targetProcess !== undefined;
     const ask = fenceAsk({
       id,
       owner,
@@ -131,6 +132,7 @@ export class Fencer {
       timeoutMs: this.timeoutMs,
       mayUseTarget: others.length === 0,
       ...request,
+      ...(maySpare && { delayMs: (request.delayMs ?? 0) + this.absence.expectedForMs }),
       ...(targetProcess !== undefined && { targetProcess }),
     });
     context.multicast(ask);

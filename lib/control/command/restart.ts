@@ -17,6 +17,7 @@ import type { ControlPorts } from "../change/ports.ts";
 import { deniedPartText } from "../verbs/members.ts";
 import { hasStopped, resourcesNamed, withWholeServices } from "../verbs/named.ts";
 import { OwnStop, withWholeStop } from "../verbs/own-stop.ts";
+import { requireQuorum } from "./deletion.ts";
 import { expectRest, untilRest } from "./settling.ts";
 import type { StopRequest } from "./while-stopped.ts";
 import { whileStopped } from "./while-stopped.ts";
@@ -144,6 +145,12 @@ async function restartOnce(
   return await whileStopped(session, ports, {
     ...options,
     stop: new OwnStop(live.root, stopping),
+    watch(status) {
+      // Without fencing, a node that was cut off takes the others' copies for stopped.
+      const isAway = ({ on }: (typeof own)[number]): boolean =>
+        !status.nodes.some(({ name, online }) => name === on && online);
+      if (own.some(isAway)) requireQuorum(status);
+    },
     running: stillActive(own),
     followers: stillActive(others),
     failedExit: Exit.error,

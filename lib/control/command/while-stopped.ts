@@ -69,17 +69,18 @@ async function write(ports: ControlPorts, { stop, author }: Authored): Promise<b
   return !isOvertaken;
 }
 
-/** @throws CrmError */
-async function takeBack(ports: ControlPorts, request: Authored): Promise<void> {
+/** @param isUnsure an earlier write may or may not be in effect @throws CrmError */
+async function takeBack(ports: ControlPorts, request: Authored, isUnsure = false): Promise<void> {
   const { stop } = request;
-  const outcome = await changeNewest(ports, "own", ({ root }) => takenBackIn(root, request));
+  const edit = ({ root }: CibDoc): XmlElement => takenBackIn(root, request);
+  const unlessGone = (doc: CibDoc): XmlElement =>
+    stop.ids.length > 0 && stop.overruledIn(doc.root).length === stop.ids.length
+      ? doc.root
+      : edit(doc);
+  const outcome = await changeNewest(ports, "own", isUnsure ? unlessGone : edit);
   if (outcome.kind !== "refused" || stop.ids.length === 0) return expectDone(outcome);
-  const again = ({ root }: CibDoc): XmlElement => {
-    if (outcome.isDenied) return stop.overwrittenIn(root);
-    // A write that fails for a full disk, or because the node is cut off, may be in effect.
-    return stop.overruledIn(root).length === stop.ids.length ? root : takenBackIn(root, request);
-  };
-  expectDone(await changeNewest(ports, "own", again));
+  const overwrite = ({ root }: CibDoc): XmlElement => stop.overwrittenIn(root);
+  expectDone(await changeNewest(ports, "own", outcome.isDenied ? overwrite : unlessGone));
 }
 
 async function waitAndFinish(
@@ -143,12 +144,13 @@ async function afterFailure(
 ): Promise<CrmError> {
   const { ids } = request.stop;
   const remedy = ids.length > 0 ? `"crm resource start ${ids.join(" ")}"` : '"crm resource clear"';
-  const ofDeletion =
-    error instanceof UnconfirmedChange
-      ? 'If "crm status" still shows what was to be deleted, repeat the command'
-      : "Nothing was deleted, and the stop is taken back";
-  const rest = await takeBack(ports, request)
-    .then(() => (request.finish ? ofDeletion : "The stop is taken back"))
+  const isUnsure = error instanceof UnconfirmedChange;
+  const ofRestart = isUnsure ? `If the stop stays, ${remedy} ends it` : "The stop is taken back";
+  const ofDeletion = isUnsure
+    ? "What was to be deleted may stay behind stopped, and without its constraints; then repeat the command"
+    : "Nothing was deleted, and the stop is taken back";
+  const rest = await takeBack(ports, request, isUnsure)
+    .then(() => (request.finish ? ofDeletion : ofRestart))
     .catch(() => `The stop could not be taken back; ${remedy} does that`);
   return new CrmError(
     `${messageOf(error)}. ${rest}`,
@@ -172,9 +174,10 @@ export async function whileStopped(
     const request = { ...given, author };
     return await withSignalsNoted(session, async (isInterrupted) => {
       const isWritten = await write(ports, request).catch(async (error: unknown) => {
-        // The stop before a deletion can lack an author, so the cluster would not take it back.
-        const mayStay = error instanceof UnconfirmedChange && request.finish;
-        throw mayStay ? await afterFailure(ports, request, error) : error;
+        // The stop can lack an author, and then the cluster does not take it back.
+        throw error instanceof UnconfirmedChange
+          ? await afterFailure(ports, request, error)
+          : error;
       });
       if (!isWritten) return false;
       await waitAndFinish(session, ports, request, isInterrupted).catch(async (error: unknown) => {

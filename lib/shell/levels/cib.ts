@@ -135,7 +135,7 @@ const commit: Command = {
     }
     const why =
       outcome.kind === "refused" ? outcome.text : "the cluster's configuration has changed";
-    shell.error(`${name}: not committed: ${why}`);
+    shell.error(`${name}: could not commit: ${why}`);
     return false;
   },
   complete: shadowNames,

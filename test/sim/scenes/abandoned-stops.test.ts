@@ -13,6 +13,7 @@ import { DEVICE, Stage } from "./stage.ts";
 
 const open = (lines, nodes = 1) => new SimulatedHost([UNFENCED, ...lines], { nodes });
 const [DB, WEB] = [dummy("db"), dummy("web")];
+const STARTED = dummy("db", "meta target-role=Started");
 const stored = ({ stage }, host = "server6") =>
   ["resources", "constraints"].map((name) => writeXml(sectionOf(stage.view(host).doc.root, name)));
 
@@ -106,7 +107,7 @@ test.each([
   expect([host.running(60), stored(host)]).toEqual(before);
 });
 
-const REPEAT = /the change may be in effect\. If .* repeat the command/;
+const REPEAT = /the change may be in effect\. .* may stay behind stopped.* repeat the command/;
 
 test.each([
   ["that runs", [DB, WEB], 2],
@@ -118,7 +119,9 @@ test.each([
   async (_, lines, last) => {
     const host = open(lines, 3);
     atWrite(last, host, fillDisks);
-    expect((await host.type("apply --yes -", `${UNFENCED}\n${WEB}`)).err).toMatch(REPEAT);
+    const { err } = await host.type("apply --yes -", `${UNFENCED}\n${WEB}`);
+    expect(err).toMatch(REPEAT);
+    expect(err).not.toContain("schema");
     expect([host.running(60), stored(host).join().includes('"db"')]).toEqual(["web", false]);
   },
 );
@@ -141,6 +144,27 @@ test("a deletion whose node is cut off at its first write names a remedy that wo
   host.stage.pass(60);
   expect(await apply()).toMatchObject({ exit: 0 });
   expect([host.running(), stored(host).join().includes('"db"')]).toEqual(["web", false]);
+});
+
+test("a restart whose stop cannot name its author takes it back if the disks are full", async () => {
+  const rule = `xpath:"//nvpair[@id='db-meta_attributes-target-role']"`;
+  const rights = [`role op read xpath:/cib write ${rule}`, "acl_target ann op"];
+  const host = open([STARTED, ...rights, "property enable-acl=true"], 3);
+  const before = [host.running(), stored(host)];
+  host.env.CIB_user = "ann";
+  atWrite(2, host, fillDisks);
+  expect((await host.crm("resource restart db")).err).toContain("crm resource start db");
+  expect([host.running(60), stored(host)]).toEqual(before);
+});
+
+test("a restart fails if its node is cut off from the resource's", async () => {
+  const host = open([DB, "location home db 100: server6"], 3);
+  const before = [host.running(), stored(host)];
+  atWrite(1, host, ({ network }) => network.partition(new Set([7]), new Set([6, 8])));
+  const { exit, err } = await new Terminal(host.stage, "server7").crm("resource restart db");
+  expect([exit, err]).toEqual([1, expect.stringContaining("cannot know what has stopped")]);
+  host.stage.world.network.heal();
+  expect([host.running(60), stored(host), host.actions]).toEqual([...before, []]);
 });
 
 test("a restart keeps a stop that a rule has set for later", async () => {
@@ -177,8 +201,6 @@ test("a stop that takes minutes is not cut short, although the controller is los
   expect(host.running()).toBe("db web");
   expect(host.actions).toEqual(["stop web", "stop db", "start db", "start web"]);
 });
-
-const STARTED = dummy("db", "meta target-role=Started");
 
 test.each([
   ["db", [STARTED], false],

@@ -12,7 +12,7 @@ import { parseXmlBytes } from "../../../base/xml/parse.ts";
 import { writeXml } from "../../../base/xml/write.ts";
 import { type CommandArgs, outputFormat } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
-import { commitChange, expectDone } from "../../../control/change/commit.ts";
+import { commitChange, expectDone, UnconfirmedChange } from "../../../control/change/commit.ts";
 import type { ControlPorts } from "../../../control/change/ports.ts";
 import { type GuardFinding, type Reviewed, review } from "../../../control/change/review.ts";
 import { ShownChange } from "../../../control/command/deletion.ts";
@@ -135,7 +135,8 @@ async function storeComments(
     expectDone(await commitChange(ports, change));
   } catch (error) {
     if (!(error instanceof CrmError)) throw error;
-    warn(`only comments differ, and they were not stored: ${error.message}`);
+    const fate = error instanceof UnconfirmedChange ? "may not be" : "were not";
+    warn(`only comments differ, and they ${fate} stored: ${error.message}`);
   }
 }
 

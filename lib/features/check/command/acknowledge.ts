@@ -23,7 +23,7 @@ async function changeList(
   );
   if (outcome.kind === "done") return;
   const reason = outcome.kind === "refused" ? outcome.text : "others keep changing it; try again";
-  throw new CrmError(`the configuration was not changed: ${reason}`);
+  throw new CrmError(`could not change the configuration: ${reason}`);
 }
 
 /**

@@ -79,6 +79,27 @@ async function restartInTurn(
   }
 }
 
+/** A resource on a node. */
+interface Copy {
+  readonly name: string;
+  readonly on: string;
+}
+
+const stillActive =
+  (copies: readonly Copy[]) =>
+  ({ cib, time }: ClusterStatus): readonly string[] =>
+    copies
+      .filter(({ name, on }) =>
+        resourcesNamed(cib.doc, time, name).some((one) => !hasStopped(one, on)),
+      )
+      .map(({ name }) => name);
+
+/** Without fencing, a node that was cut off takes the copies on the other nodes for stopped. @throws CrmError */
+function requireSight(status: ClusterStatus, copies: readonly Copy[]): void {
+  const online = status.nodes.filter((node) => node.online).map(({ name }) => name);
+  if (copies.some(({ on }) => !online.includes(on))) requireQuorum(status);
+}
+
 /** Returns false if somebody else has changed a target role since `live` was read. @throws CrmError */
 async function restartOnce(
   session: Session,
@@ -134,23 +155,10 @@ async function restartOnce(
   const others = plan.changes.flatMap(({ kind, resource = "", from = "" }) =>
     kind === "stop" ? { name: resource, on: from } : [],
   );
-  const stillActive =
-    (all: typeof own) =>
-    ({ cib, time }: ClusterStatus): readonly string[] =>
-      all
-        .filter(({ name, on }) =>
-          resourcesNamed(cib.doc, time, name).some((one) => !hasStopped(one, on)),
-        )
-        .map(({ name }) => name);
   return await whileStopped(session, ports, {
     ...options,
     stop: new OwnStop(live.root, stopping),
-    watch(status) {
-      // Without fencing, a node that was cut off takes the others' copies for stopped.
-      const isAway = ({ on }: (typeof own)[number]): boolean =>
-        !status.nodes.some(({ name, online }) => name === on && online);
-      if (own.some(isAway)) requireQuorum(status);
-    },
+    watch: (status) => requireSight(status, own),
     running: stillActive(own),
     followers: stillActive(others),
     failedExit: Exit.error,

@@ -96,8 +96,9 @@ const stillActive =
 
 /** Without fencing, a node that was cut off takes the copies on the other nodes for stopped. @throws CrmError */
 function requireSight(status: ClusterStatus, copies: readonly Copy[]): void {
-  const online = status.nodes.filter((node) => node.online).map(({ name }) => name);
-  if (copies.some(({ on }) => !online.includes(on))) requireQuorum(status);
+  // A bundle's own node goes offline with every stop.
+  const away = status.nodes.filter(({ online, isRemote }) => !online && !isRemote);
+  if (away.some(({ name }) => copies.some(({ on }) => on === name))) requireQuorum(status);
 }
 
 /** Returns false if somebody else has changed a target role since `live` was read. @throws CrmError */
@@ -158,7 +159,10 @@ async function restartOnce(
   return await whileStopped(session, ports, {
     ...options,
     stop: new OwnStop(live.root, stopping),
-    watch: (status) => requireSight(status, own),
+    watch(status) {
+      options.watch?.(status);
+      requireSight(status, own);
+    },
     running: stillActive(own),
     followers: stillActive(others),
     failedExit: Exit.error,

@@ -145,13 +145,18 @@ async function afterFailure(
   const { ids } = request.stop;
   const remedy = ids.length > 0 ? `"crm resource start ${ids.join(" ")}"` : '"crm resource clear"';
   const isUnsure = error instanceof UnconfirmedChange;
-  const ofRestart = isUnsure ? `If the stop stays, ${remedy} ends it` : "The stop is taken back";
+  const mayStay = `If the stop stays, ${remedy} ends it`;
+  const ofRestart = isUnsure ? mayStay : "The stop is taken back";
   const ofDeletion = isUnsure
     ? "What was to be deleted may stay behind stopped, and without its constraints; then repeat the command"
     : "Nothing was deleted, and the stop is taken back";
   const rest = await takeBack(ports, request, isUnsure)
     .then(() => (request.finish ? ofDeletion : ofRestart))
-    .catch(() => `The stop could not be taken back; ${remedy} does that`);
+    .catch((failure: unknown) =>
+      failure instanceof UnconfirmedChange
+        ? mayStay
+        : `The stop could not be taken back; ${remedy} does that`,
+    );
   return new CrmError(
     `${messageOf(error)}. ${rest}`,
     error instanceof CrmError ? error.exit : Exit.error,

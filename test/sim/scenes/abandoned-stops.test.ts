@@ -157,6 +157,15 @@ test("a restart whose stop cannot name its author takes it back if the disks are
   expect([host.running(60), stored(host)]).toEqual(before);
 });
 
+test("a restart on one node does not claim that its ban stays if the disks are full", async () => {
+  const host = open([DB, "clone all db meta clone-max=1", "location h all 100: server6"], 3);
+  const before = [host.running(), stored(host)];
+  atWrite(1, host, fillDisks);
+  const { err } = await host.type("crm_resource --restart -r all -N server6");
+  expect(err).toContain('If the stop stays, "crm resource clear" ends it');
+  expect([host.running(60), stored(host)]).toEqual(before);
+});
+
 test("a restart fails if its node is cut off from the resource's", async () => {
   const host = open([DB, "location home db 100: server6"], 3);
   const before = [host.running(), stored(host)];

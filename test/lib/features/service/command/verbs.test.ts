@@ -324,6 +324,22 @@ describe.each(["move www server7", "restart www", "test www"])("%s", (words) => 
   );
 });
 
+describe("restart", () => {
+  test("names a stop that has failed", async () => {
+    const { stage, run, gives, configure } = open({ isStateless: false });
+    configure(`${DEVICE}\nproperty stonith-enabled=true`);
+    await run("move www server7");
+    stage.world.agents.broken.add("7 www-service stop");
+    await gives("restart www", 0, "the stop of www-service has failed on server7");
+  });
+
+  test("says what it waits for", async () => {
+    const { slow, gives } = open(WORKER);
+    slow("stop www-service", 15);
+    await gives("restart www", 0, "Waiting for the stop of nginx on server6");
+  });
+});
+
 describe("start and stop", () => {
   test("a start that fails everywhere names the cause, and the next one tries again", async () => {
     const { stage, fail, gives } = open();

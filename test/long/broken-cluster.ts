@@ -105,6 +105,12 @@ function powerEvents(lab: Lab): Events {
       await lab.must("server6", "cibsecret stash fence-server7 password; crm_resource --wait");
       await unplug("server7");
       await startBoard(lab, hostNamed(lab.spec, "server7"), "changed");
+      // A device that ran on server7 is tried on both other nodes. A start that is under way would fail after the manual's cleanup.
+      const count = (text: string) => `$(crm_mon -1 | grep -c 'fence-server7${text}')`;
+      await lab.until(
+        "server6",
+        `[ ${count(".*Started server[68]")} = 1 ] || [ ${count(" start on")} = 2 ]`,
+      );
     },
     "server7 and server8 lose their power, with their BMCs": () =>
       Promise.all([unplug("server7"), unplug("server8")]),

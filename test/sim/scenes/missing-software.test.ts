@@ -1,0 +1,51 @@
+/** An upgrade during a maintenance removes a file that the agent needs, while the service keeps running. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { COMPUTING_LIMIT_MS } from "../../suite/limits.ts";
+import { DEVICE, Stage } from "./stage.ts";
+
+setDefaultTimeout(COMPUTING_LIMIT_MS);
+
+/** The stopped app needs db, so db is probed where it runs. */
+const DB = `primitive db ocf:pacemaker:Dummy meta resource-stickiness=200 op monitor interval=2s
+location home db 100: server7
+primitive app ocf:pacemaker:Dummy meta target-role=Stopped
+order first Mandatory: db app`;
+const REPLICAS = `primitive p1 ocf:pacemaker:Stateful op monitor interval=2s role=Promoted op monitor interval=3s role=Unpromoted
+clone led p1 meta promotable=true resource-stickiness=100
+location lead led rule role=Promoted 10: defined #uname
+location first led role=Promoted 20: server7`;
+
+/** Ends a maintenance after which each action of `id` ends with `rc` on that node, and does nothing. */
+function maintain(text: string, id: string, node: number, rc: number): Stage {
+  const stage = Stage.open(`${DEVICE}\n${text}`);
+  const { agents } = stage.world;
+  stage.configure("property maintenance-mode=true");
+  stage.pass(3);
+  for (const action of ["monitor", "stop", "start"]) agents.broken.add(`${node} ${id} ${action}`);
+  agents.exitOf = ({ environment, resource, action }, usual) =>
+    environment.OCF_RESKEY_CRM_meta_on_node === `server${node}` &&
+    agents.broken.has(`${node} ${resource} ${action}`)
+      ? rc
+      : usual;
+  stage.configure("property maintenance-mode=false");
+  stage.pass(35);
+  return stage;
+}
+
+const fenced = ({ world }: Stage) => world.power.calls.map(({ target }) => target);
+
+test.each([5, 2])("with exit code %d, its node is fenced before it starts elsewhere", (rc) => {
+  const stage = maintain(DB, "db", 7, rc);
+  expect(fenced(stage)).toEqual(["server7"]);
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test("a replica is not forgotten", () => {
+  const stage = maintain(REPLICAS, "p1", 8, 5);
+  expect([fenced(stage), stage.hostsOf("p1")]).toEqual([["server8"], "server6 server7"]);
+});
+
+test("a passive node without the software is left alone", () => {
+  const stage = maintain(DB, "db", 8, 5);
+  expect([fenced(stage), stage.hostsOf("db")]).toEqual([[], "server7"]);
+});

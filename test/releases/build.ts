@@ -13,6 +13,7 @@ export const RELEASES: readonly string[] = [
   "07d72bd887976e4b82a758119e4d259bfdeaa1e9",
   "9fa1661995ee05338535d69287fb36de2018c8ec",
   "d1a99992671d131bd24d15dd918bd6ea65aa561e",
+  "c1d32960768eaf7f39e5fa730bba62f838469bde",
 ];
 
 export const LATEST_RELEASE: string = RELEASES.at(-1) ?? "";

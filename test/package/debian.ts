@@ -78,6 +78,14 @@ function runInside(folder: string, script: string): void {
   need([...IN_OTHER_SYSTEM, "chroot", folder, "sh", "-ec", script]);
 }
 
+/** Returns the folder with the smallest system in which Node starts. */
+export function minimalSystem(): string {
+  const options = ["--variant=minbase", "--include=libatomic1"];
+  return cachedSystem("bookworm-minimal", options.join(" "), (folder) => {
+    need([...IN_OTHER_SYSTEM, "debootstrap", ...options, SUITES[12], folder]);
+  });
+}
+
 /** Returns the folder with a bare system: without a cluster. */
 export function debianSystem(release: DebianRelease = 12): string {
   return cachedSystem(SUITES[release], `${SYSTEM} ${ORIGINALS}`, (folder) => {

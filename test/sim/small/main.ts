@@ -3,6 +3,7 @@
  * by default 1, from each start (starts.ts). `--first PATTERN` and `--later PATTERN` choose among the events, and `--one-in K` takes a sample
  * of the later ones: that with the number of `--share`, from 0. `--all` prints every case that fails. With `--mixed`, server6 runs the latest release's manager.
  * With `--release`, all hosts do. `--slice K/N` plays the Kth of N parts of any search, which share no case.
+ * Of the longest cases, `--having PATTERN` plays only those with such an event in any place, also in their start.
  *
  * `--walks` plays the pair's sequences of up to four stops, boots, cuts and repairs instead, and `--sample N [--seed S]` so many drawn
  * sequences of three to six events (sample.ts). `--versus` holds the single events and the walks against the latest release (versus.ts).
@@ -18,6 +19,7 @@ import { FOR_SOURCES } from "../../suite/engine.ts";
 import { firstSeed, option, printLog, textOption } from "../jobs.ts";
 import { installBeside } from "../releases.ts";
 import { wordsOf } from "./cases.ts";
+import { eventsOf } from "./events.ts";
 import { Findings } from "./findings.ts";
 import { JUDGES } from "./judges/all.ts";
 import { sample } from "./sample.ts";
@@ -36,6 +38,8 @@ const setups: Readonly<Record<string, Setup>> = {
 const chosen = Object.keys(setups).find(has);
 const setup = chosen === undefined ? today : setups[chosen];
 const starts = textOption("from")?.split(",").map(startNamed) ?? STARTS;
+
+const having = new RegExp(textOption("having") ?? "");
 
 async function replay(events: string): Promise<number> {
   const { trial, error, verdict } = await fromBoot(starts[0], setup, wordsOf(events));
@@ -69,6 +73,7 @@ function outcomesOf(share: { part: number; parts: number }): AsyncIterable<Outco
     isAtRest: has("at-rest"),
     first: new RegExp(textOption("first") ?? ""),
     later: new RegExp(textOption("later") ?? ""),
+    having,
     oneIn: option("one-in", 1),
     share: option("share", 0),
   });
@@ -110,6 +115,11 @@ async function searchAll(parts: number): Promise<number> {
 export async function runSmall(): Promise<number> {
   const events = textOption("case");
   if (events !== undefined) return await (has("versus") ? replayVersus : replay)(events);
+  const names = new Set(starts.flatMap(({ cluster }) => eventsOf(cluster)).map(({ name }) => name));
+  if (!names.values().some((name) => having.test(name))) {
+    console.error(`--having matches no event. The events are: ${[...names].sort().join(" ")}`);
+    return 64;
+  }
   const parts = option("jobs", availableParallelism());
   if (!has("part")) return await searchAll(parts);
   await searchPart(option("part", 0), parts);

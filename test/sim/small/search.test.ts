@@ -38,6 +38,14 @@ test("a second event comes at rest, and after each step at which it is possible"
   ]);
 });
 
+test("a search for the pairs with an event has it in either place", async () => {
+  const start = { ...startNamed("fenced"), events: /^(off7|boot7|restart)$/ };
+  const reach = { depth: 2, isAtRest: true, having: /^restart$/ };
+  const outcomes = await Array.fromAsync(search([start], SETUP, reach));
+  const pairs = outcomes.filter(({ words }) => words.length === 2).map(({ words }) => words.join());
+  expect(pairs.sort()).toEqual(["off7,restart", "restart,off7", "restart,restart"]);
+});
+
 test("the parts of a search have each case once", async () => {
   const start = { ...startNamed("fenced"), events: /^manager/ };
   const casesOf = async (part: number) =>

@@ -3,7 +3,7 @@
  * A case goes on from a checkpoint. Each that fails, and a sample of the others, is played again from the boot on, and must be the same run.
  */
 import { NotLive, Violation } from "../audits/violation.ts";
-import { finish, type Look, play, possibleEvents, Rewinder, wordFor } from "./cases.ts";
+import { finish, type Look, play, possibleEvents, Rewinder, wordFor, wordsOf } from "./cases.ts";
 import type { Start } from "./starts.ts";
 import { type Setup, Trial } from "./trial.ts";
 
@@ -27,6 +27,8 @@ export interface Reach {
   readonly oneIn?: number;
   /** Which of those samples, from 0. */
   readonly share?: number;
+  /** Of the longest cases, only those with such an event anywhere, also in their start. The shorter ones lead to them. */
+  readonly having?: RegExp;
   /** The cases are divided among so many processes, and this is the one with that number. */
   readonly parts?: number;
   readonly part?: number;
@@ -91,7 +93,7 @@ class Cases {
   private rewinder: Rewinder | undefined;
 
   constructor(
-    private readonly start: Start,
+    readonly start: Start,
     private readonly setup: Setup,
     private readonly reach: Reach,
   ) {}
@@ -174,18 +176,23 @@ export async function* search(
   setup: Setup,
   reach: Reach,
 ): AsyncGenerator<Outcome> {
-  const { first = /^/, later = /^/, oneIn = 1, parts = 1, part = 0 } = reach;
+  const { first = /^/, later = /^/, having = /^/, oneIn = 1, parts = 1, part = 0 } = reach;
   const all: { cases: Cases; words: Words }[] = [];
+  const isChosen = ({ start }: Cases, words: Words) =>
+    words.length < reach.depth ||
+    [...wordsOf(start.prepared), ...words].some((word) => having.test(word.split("@")[0]));
   for (const start of starts) {
     const cases = new Cases(start, setup, reach);
     for (const words of await cases.firstCases())
-      if (words.length === 0 || first.test(words[0])) all.push({ cases, words });
+      if (words.length === 0 || (first.test(words[0]) && isChosen(cases, words)))
+        all.push({ cases, words });
   }
   const queue = all.filter((_, at) => at % parts === part);
   for (const { cases, words } of queue) {
     const { outcome, longer } = await cases.run(words);
     yield outcome;
     for (const one of longer.filter((all) => later.test(all.at(-1))))
-      if (isSampled(one, oneIn, reach.share)) queue.push({ cases, words: one });
+      if (isSampled(one, oneIn, reach.share) && isChosen(cases, one))
+        queue.push({ cases, words: one });
   }
 }

@@ -49,11 +49,6 @@ async function providePackages(): Promise<void> {
     report("packages", { passed: 0, failed: 1, skipped: 0 }, started);
 }
 
-if (choice.onlyInstalls) {
-  await providePackages();
-  process.exit(total.failed);
-}
-
 const folder = temporaryFolder("quorate-test-");
 const cleanUp = cleanUpAtEnd(folder);
 const interruption = new AbortController();

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [test, rest, compat]
+        part: [test, rest]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The tests use Debian's packages, and make hosts from namespaces.

@@ -11,7 +11,6 @@ export interface ChosenJob {
 interface Choice {
   readonly chosen: readonly ChosenJob[];
   readonly installs: boolean;
-  readonly onlyInstalls: boolean;
 }
 
 /** Each option narrows the stages. */
@@ -19,16 +18,14 @@ const OPTIONS: Readonly<Record<string, (stage: Stage) => boolean>> = {
   "--quick": ({ isQuick }) => isQuick === true,
   "--all": () => true,
   "--rest": ({ suite }) => suite === "rest",
-  "--only-install": ({ packages }) => packages !== undefined,
 };
 
 export const USAGE = `usage: npm test -- [OPTION] [WORD…]
        npm run test:all -- [WORD…]   the same as --all
-  WORD            only the jobs and test files with this word in their name, also from the rest
-  --quick         only types, lint and the quick unit tests
-  --all           also the rest of the suite; as root on Debian, this and the next two install packages
-  --rest          only that rest
-  --only-install  run nothing
+  WORD     only the jobs and test files with this word in their name, also from the rest
+  --quick  only types, lint and the quick unit tests
+  --all    also the rest of the suite; as root on Debian, this and the next install packages
+  --rest   only that rest
 The long tests have a command of their own: npm run test:hosts`;
 
 /** Types, lint and unit tests answer soonest, so nothing else takes the processor from them. */
@@ -77,6 +74,5 @@ export function choose(argv: readonly string[]): Choice | string {
   return {
     chosen: jobsIn(offered, words).sort((a, b) => rank(a) - rank(b)),
     installs: options.some((option) => option !== "--quick"),
-    onlyInstalls: options.includes("--only-install"),
   };
 }

@@ -1,5 +1,5 @@
 /** The stages of the tests, what they need, and which test files belong to each. */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import { CLIENT_LIBRARIES, type DebianPackage, LAB, ORIGINALS } from "../packages.ts";
@@ -17,6 +17,8 @@ export interface Stage {
   readonly command?: readonly string[];
   /** Its test files, by their path below test/. A file belongs to the first stage that matches it. */
   readonly files?: RegExp;
+  /** Of those files, it has only the ones with this in their text. */
+  readonly text?: RegExp;
   /** Among how many jobs its files are divided, so that they run side by side. With `Infinity`, each file is a job. */
   readonly parts?: number;
   /**
@@ -27,6 +29,7 @@ export interface Stage {
   readonly needsBuild?: boolean;
   /** Whether its tests watch how their process grows, which settings that keep garbage would falsify. */
   readonly measuresMemory?: boolean;
+  /** A `short` stage has none, since `npm test` needs nothing but Node. */
   readonly packages?: readonly DebianPackage[];
   /** Whether it is part of `npm test -- --quick`. */
   readonly isQuick?: boolean;
@@ -44,11 +47,10 @@ const endToEnd = (name: string, files: RegExp, ...packages: readonly DebianPacka
   packages,
 });
 
-const unit = (name: string, files: RegExp, ...packages: readonly DebianPackage[]): Stage => ({
+const unit = (name: string, files: RegExp): Stage => ({
   name: `unit: ${name}`,
   suite: "short",
   files,
-  packages,
   isQuick: true,
 });
 
@@ -107,6 +109,7 @@ export const STAGES: readonly Stage[] = [
   BUILD,
 
   scenesIn("apps", ...LAB, ...ORIGINALS, "postgresql", "resource-agents"),
+  scenesIn("bare", "debootstrap"),
   scenesIn("chaos", ...LAB, "nftables", "strace"),
   scenesIn("compare|crm-text", ...ORIGINALS, "debootstrap", "iproute2", "resource-agents"),
   scenesIn(
@@ -123,16 +126,6 @@ export const STAGES: readonly Stage[] = [
   scenesIn("rehearsal", ...LAB),
   scenesIn(".*"),
 
-  {
-    ...endToEnd(
-      "first cluster",
-      /^e2e\/(walkthrough|faults|address-watch)\./,
-      ...LAB,
-      "apache2-bin",
-      "nftables",
-    ),
-    suite: "short",
-  },
   endToEnd("rings", /^e2e\/ring-/, "iproute2", "nftables", "corosync", ...CLIENT_LIBRARIES),
   endToEnd("browser", /^e2e\/(page|replay)\./, ...LAB, "chromium"),
   endToEnd("originals", /^e2e\/remote-nodes\./, ...LAB, ...ORIGINALS, "apache2-bin"),
@@ -216,21 +209,33 @@ export const STAGES: readonly Stage[] = [
     parts: availableParallelism(),
     packages: ["curl", "openssl"],
   },
-  unit("pacemaker", /^lib\/pacemaker\//, "libxml2-utils", "pacemaker-common"),
-  unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//, "cluster-glue", "openssl"),
-  unit("commands", /^cmd\//, "man-db", "mandoc", "zsh", "fish", "rpm"),
+  {
+    name: "unit: with other programs or rights",
+    suite: "rest",
+    files: /^/,
+    // What can skip a test needs more than Node.
+    text: /\.(skipIf|if)\(|\btlsTest\b/,
+    packages: [
+      "cluster-glue",
+      "curl",
+      "fence-agents",
+      "fish",
+      "libxml2-utils",
+      "logrotate",
+      "man-db",
+      "mandoc",
+      "openssl",
+      "pacemaker-common",
+      "rpm",
+      "zsh",
+    ],
+  },
+  unit("pacemaker", /^lib\/pacemaker\//),
+  unit("daemons", /^lib\/(corosync|daemon|runtime|.*\/system)\//),
+  unit("commands", /^cmd\//),
   unit("goldens and scripts", /^(golden|scripts)\//),
   // This one matches every file, so that none is left out.
-  unit(
-    "tidy and the rest",
-    /^/,
-    "logrotate",
-    "curl",
-    "fence-agents",
-    "cluster-glue",
-    "libxml2-utils",
-    "openssl",
-  ),
+  unit("tidy and the rest", /^/),
 ];
 
 /** What `bun test` takes for a test file. */
@@ -238,7 +243,10 @@ const TEST_FILE = /[._](test|spec)\.[cm]?[jt]sx?$/;
 
 /** @param file below test/ */
 export const stageOf = (file: string): Stage | undefined =>
-  STAGES.find(({ files }) => files?.test(file));
+  STAGES.find(
+    ({ files, text }) =>
+      files?.test(file) && (text?.test(readFileSync(join(ROOT, "test", file), "utf8")) ?? true),
+  );
 
 /** Returns the test files of each stage, by their path below test/. */
 export function filesByStage(): ReadonlyMap<Stage | undefined, readonly string[]> {

@@ -81,6 +81,12 @@ test("`npm test` begins with types and lint, and never installs", () => {
   expect(calls.map((words) => choose(words).installs)).toEqual([false, false, false, true]);
 });
 
+test("`npm test` leaves packages, hosts and what may be skipped to the rest", () => {
+  const stages = choose([]).chosen.map(({ stage }) => stage);
+  expect(stages.filter(({ packages, runsOn }) => packages || runsOn === "hosts")).toEqual([]);
+  expect(filesOf("--rest")).toContain("./test/lib/features/web/system/slow-answer.test.ts");
+});
+
 test("no test of `npm test` builds an earlier release, which would install its dependencies", () => {
   const builds = (file) =>
     /^import .*\/releases\/build\.ts/m.test(readFileSync(join(ROOT, file), "utf8"));

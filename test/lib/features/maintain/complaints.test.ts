@@ -1,9 +1,17 @@
 /** Which answers of real agents count against the host that has its turn. */
-import { expect, test } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
+import { resolve } from "node:path";
 import { complaintsOn } from "../../../../lib/features/maintain/command/complaints.ts";
 import { AgentTrials } from "../../../../lib/host/agents/trials.ts";
 import { readStatus } from "../../../../lib/pacemaker/status/status.ts";
 import { docOf, THEN } from "./clusters.ts";
+
+// An agent that is not installed is run by the program itself, which would be this file.
+const [, testFile] = process.argv;
+process.argv[1] = resolve(import.meta.dir, "../../../../cmd/main.ts");
+afterAll(() => {
+  process.argv[1] = testFile;
+});
 
 async function complaints(lines) {
   const status = readStatus(docOf(lines), THEN);

@@ -2,7 +2,8 @@
 set -e
 
 # npm leaves .git out.
-if [ -e .git ] && command -v git > /dev/null && commit=$(git describe --always --dirty --abbrev=8 --exclude='*'); then
+if [ -e .git ] && command -v git > /dev/null && commit=$(git describe --always --abbrev=8 --exclude='*'); then
+    git diff --quiet HEAD -- ':!test' || commit=$commit-dirty
     mkdir -p dist
     echo "$commit" > dist/commit
 fi

@@ -11,12 +11,14 @@ export function gitOutput(root: string, ...args: readonly string[]): string | un
   return done.exitCode === 0 ? done.stdout.toString().trim() : undefined;
 }
 
-/** Returns the abbreviated commit, with "-dirty" if tracked files were changed since, or "unknown". */
+/** Returns the abbreviated commit, with "-dirty" if tracked files outside test/ were changed since, or "unknown". */
 export function sourceCommit(root: string): string {
   // An archive that was unpacked inside another repository must not get that one's commit.
   const head = existsSync(join(root, ".git")) ? gitOutput(root, "rev-parse", "HEAD") : undefined;
   if (head !== undefined) {
-    const isChanged = gitOutput(root, "status", "--porcelain", "--untracked-files=no") !== "";
+    // The tests of a release write their results there while they compare builds.
+    const status = ["status", "--porcelain", "--untracked-files=no", "--", ":!test"];
+    const isChanged = gitOutput(root, ...status) !== "";
     return `${head.slice(0, SHOWN_DIGITS)}${isChanged ? "-dirty" : ""}`;
   }
   // npm packs this file (lib/features/install/package/npm-prepare.sh).

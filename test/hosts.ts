@@ -9,9 +9,7 @@ Runs the steps and scenes with one of the words in their name, such as "long: gu
 As root on Debian, it installs their packages. Variables take the place of options: see the top of each test file.`;
 
 const { positionals: words } = commandLine(USAGE, {});
-const steps = releaseSteps({ isFull: false, hasCoreChanged: false }).filter(
-  ({ work }) => "files" in work,
-);
+const steps = releaseSteps({ isFull: false }).filter(({ work }) => "files" in work);
 if (words.length === 0) {
   console.log(`${USAGE}\n\n${wordsOf(steps)}`);
   process.exit(0);

@@ -3,14 +3,14 @@
  * the chosen steps have passed, and 2 if this machine or this checkout cannot run them.
  */
 import { openSync } from "node:fs";
-import { join } from "node:path";
+import { messageOf } from "../lib/base/error.ts";
 import { lockFile } from "../lib/runtime/ffi/record-lock.ts";
 import { requirePackages } from "./packages.ts";
 import { requireCases } from "./reference/data.ts";
-import { LATEST_RELEASE, whyNoRelease } from "./releases/build.ts";
+import { LATEST_RELEASE, releaseName } from "./releases/build.ts";
 import { requireJudges } from "./suite/demands.ts";
-import { hasCoreChanged, releaseSteps } from "./suite/release-steps.ts";
-import { Results } from "./suite/results.ts";
+import { releaseSteps } from "./suite/release-steps.ts";
+import { RESULTS_FILE, Results } from "./suite/results.ts";
 import type { Result } from "./suite/routine.ts";
 import { chosenSteps, commandLine, packagesOf, refuse, runSteps } from "./suite/routine-command.ts";
 import { ROOT } from "./suite/stages.ts";
@@ -18,6 +18,7 @@ import type { Step } from "./suite/step.ts";
 
 const USAGE = `usage: .ci/release [--turns [--minutes N]] [--status] [--full] [WORD…]
 Runs the gate of a release on this commit, as root. A second call runs only what has not passed on it.
+The results are in ${RESULTS_FILE}. Commit that file, so that another clone goes on from it.
   --turns      run the other steps instead: those that have not passed since the latest release
   --minutes N  go on with those whose result is oldest, and begin no step after N minutes
   WORD         run the steps with this word in their name instead
@@ -37,15 +38,20 @@ const hasBudget = values.minutes !== undefined;
 const minutes = Number(values.minutes ?? Infinity);
 if (hasBudget && !(values.turns && minutes > 0))
   refuse(`--minutes needs --turns, and a number above 0.\n${USAGE}`, 64);
-const whyNoHistory = whyNoRelease();
-if (whyNoHistory !== undefined) refuse(`This cannot run: ${whyNoHistory}`, 2);
 
 const store = values.full ? "release-full" : "release";
-const results = new Results(ROOT, join(ROOT, ".cache", store, "results"), LATEST_RELEASE);
-const steps = releaseSteps({
-  isFull: values.full,
-  hasCoreChanged: hasCoreChanged(ROOT, LATEST_RELEASE),
-});
+
+function openResults(): Results {
+  const file = values.full ? `.cache/${store}/results.md` : RESULTS_FILE;
+  try {
+    return new Results(ROOT, releaseName(LATEST_RELEASE), file);
+  } catch (error) {
+    refuse(`This cannot run: ${messageOf(error)}`, 2);
+  }
+}
+
+const results = openResults();
+const steps = releaseSteps({ isFull: values.full });
 const isWanted = ({ isGate = false }: Step): boolean =>
   values.turns ? !isGate : isGate || values.status || words.length > 0;
 const chosen = chosenSteps(steps.filter(isWanted), words);
@@ -78,5 +84,5 @@ const isFine = (step: Step): boolean =>
   results.hasPassed(step) || (hasBudget && results.resultOf(step) === undefined);
 const hasBuilt = (step: Step): boolean =>
   step.needs === undefined ||
-  (results.resultOf(step.needs)?.kind !== "FAILED" && hasBuilt(step.needs));
+  (results.resultOf(step.needs)?.verdict !== "FAILED" && hasBuilt(step.needs));
 process.exit(chosen.every((step) => isFine(step) && hasBuilt(step)) ? 0 : 1);

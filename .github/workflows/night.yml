@@ -38,28 +38,14 @@ jobs:
       # git refuses the checkout of another user.
       - run: chown -R root .
       - run: npm run fetch:reference
-      # No key matches exactly, so this takes the results of the latest night.
-      - if: startsWith(matrix.command, '.ci/release')
-        uses: actions/cache/restore@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
-        with:
-          path: .cache/release/results
-          key: results-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: results-${{ strategy.job-index }}-
       - run: ${{ matrix.command }}
         # Less than the job has, so that the results and logs are still saved.
         timeout-minutes: 285
-      - if: always() && startsWith(matrix.command, '.ci/release')
-        uses: actions/cache/save@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
-        with:
-          path: .cache/release/results
-          key: results-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
-      # For the clone in which a release is made.
-      - if: always() && startsWith(matrix.command, '.ci/release')
+      - if: always() && contains(matrix.command, '--turns')
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
-          name: results-${{ strategy.job-index }}
-          path: .cache/release/results
-          include-hidden-files: true
+          name: results
+          path: test/results.md
       - if: failure() || cancelled()
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
@@ -69,3 +55,26 @@ jobs:
             .cache/release
             .cache/search
           include-hidden-files: true
+
+  # The next night goes on from these rows. This job alone may write, and it runs no code of the tests.
+  results:
+    needs: test
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      actions: read
+      contents: write
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: |
+          gh run download "$GITHUB_RUN_ID" --name results --dir "$RUNNER_TEMP/results"
+          cp "$RUNNER_TEMP/results/results.md" test/results.md
+          git diff --quiet && exit
+          git config user.name "github-actions[bot]"
+          git config user.email "github-actions[bot]@users.noreply.github.com"
+          git commit --message "Record the night's results" test/results.md
+          git pull --rebase
+          git push
+        env:
+          GH_TOKEN: ${{ github.token }}

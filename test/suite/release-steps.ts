@@ -7,7 +7,6 @@ import { CHECKS } from "../package/checks.ts";
 import { gateScenes } from "../package/scenes.ts";
 import { SHARES } from "../releases/own-tests.ts";
 import { FOR_SOURCES } from "./engine.ts";
-import { git } from "./results.ts";
 import { SEQUENCES, seededSteps, sequenceSteps, smallSteps } from "./seeded-steps.ts";
 import { engineOf, filesByStage, ROOT, STAGES, type Stage } from "./stages.ts";
 import { commandStep, filesStep, type Step, scenesStep } from "./step.ts";
@@ -15,28 +14,7 @@ import { commandStep, filesStep, type Step, scenesStep } from "./step.ts";
 /** The first seed above those of the suite. Never change it to make a step pass: fix the fault, or save it as a known failure. */
 const SEED = 10_000;
 
-/** The ring, the scheduler and the manager. */
-export const CORE: readonly string[] = [
-  "lib/corosync",
-  "lib/pacemaker/scheduler",
-  "lib/pacemaker/transition",
-  "lib/pacemaker/manager",
-];
-
-export const hasCoreChanged = (root: string, since: string): boolean =>
-  git(root, "diff", "--name-only", since, "HEAD", "--", ...CORE) !== "";
-
-/** The long tests of the gate type the manual's main path, upgrade and downgrade, or convert what an earlier release has stored. */
-export const LONG_IN_GATE: readonly string[] = [
-  "conversion",
-  "daily-work",
-  "downgrade",
-  "guide",
-  "joining",
-  "readme-failure",
-  "recovery",
-  "service",
-].map((name) => `long/${name}.test.ts`);
+const LONG_IN_GATE: readonly string[] = ["long/downgrade.test.ts", "long/guide.test.ts"];
 
 const BUILD = commandStep("build", "npm run build", { isGate: true, runsOn: "machine" });
 const PACKAGE = commandStep("build packages", "npm run package -- --require-all", {
@@ -106,17 +84,24 @@ const fullSimulationSteps = (): readonly Step[] =>
     }),
   );
 
-function packageSteps(): readonly Step[] {
-  const others = Object.keys(CHECKS).filter((title) => !(title in gateScenes));
-  const rest = { ...ON_HOSTS, needs: PACKAGE, limitMinutes: 90 };
-  return [
-    scenesStep("packages: install and upgrade", "packages", Object.keys(gateScenes), {
-      ...rest,
-      isGate: true,
-    }),
-    scenesStep("packages: others", "packages", others, rest),
-  ];
-}
+const WITH_PACKAGES = { ...ON_HOSTS, needs: PACKAGE, limitMinutes: 90 };
+const INSTALLATION = scenesStep(
+  "packages: install and upgrade",
+  "packages",
+  Object.keys(gateScenes),
+  { ...WITH_PACKAGES, isGate: true },
+);
+const OTHER_PACKAGE_SCENES = scenesStep(
+  "packages: others",
+  "packages",
+  Object.keys(CHECKS).filter((title) => !(title in gateScenes)),
+  WITH_PACKAGES,
+);
+
+const bareSteps = (): readonly Step[] =>
+  ["root", "ordinary user"].map((user) =>
+    scenesStep(`minimal Debian: ${user}`, "bare", [user], { isGate: true, runsOn: "machine" }),
+  );
 
 /** Each scene builds a cluster, so the two versions of pcs take turns. */
 const pcsSteps = (isFull: boolean): readonly Step[] =>
@@ -176,15 +161,13 @@ const machineSteps = (isFull: boolean): readonly Step[] =>
     }),
   );
 
-/** Also the tests of commands start real processes and have real deadlines, so none has a low priority. */
 const compatSteps = (): readonly Step[] =>
   Object.keys(SHARES).map((share) =>
     scenesStep(`compat: ${share}`, "compat", [share], {
       ...ON_HOSTS,
-      isGate: true,
-      packages: share.startsWith("hosts")
-        ? STAGES.flatMap(({ name, packages = [] }) => (name.startsWith("end to") ? packages : []))
-        : [],
+      packages: STAGES.flatMap(({ name, packages = [] }) =>
+        name.startsWith("end to") ? packages : [],
+      ),
     }),
   );
 
@@ -194,53 +177,43 @@ export function firstSequenceOf(version: string): number {
   return SEQUENCES * parts.reduce((number, part) => 100 * number + part, 0);
 }
 
-/** A change of the core must pass the searches with the timers that users have. With the clusters' own timers, they run in turns. */
-function smallCaseSteps(isGate: boolean): readonly Step[] {
+/** The suite has the single events with each cluster's own timers. */
+function smallCaseSteps(): readonly Step[] {
   const seed = firstSequenceOf(VERSION);
-  const ofCore = [
-    ...smallSteps("pairs", "--events 2", 8, "new"),
-    ...sequenceSteps(seed, "new"),
-    ...smallSteps("single events", "--events 1", 1, "old"),
-    ...smallSteps("walks", "--walks", 1),
-  ];
+  const [first] = smallSteps("500 sequences", `--sample 500 --seed ${seed}`, 1, "new");
   return [
-    ...ofCore.map((step) => ({ ...step, isGate })),
-    ...smallSteps("against the latest release", "--versus", 1),
-    ...smallSteps("pairs", "--events 2", 8),
+    { ...first!, isGate: true },
+    ...smallSteps("single events, new timers", "--events 1", 1, "new"),
+    ...smallSteps("single events, old timers", "--events 1", 1, "old"),
     ...sequenceSteps(seed),
+    ...smallSteps("walks", "--walks", 1),
+    ...smallSteps("against the latest release", "--versus", 1),
+    ...smallSteps("pairs", "--events 2", 24, "new"),
   ];
 }
 
 interface Circumstances {
   /** Whether scenes are repeated in every combination, and more often. */
   readonly isFull: boolean;
-  readonly hasCoreChanged: boolean;
 }
 
-export function releaseSteps({ isFull, hasCoreChanged }: Circumstances): readonly Step[] {
+export function releaseSteps({ isFull }: Circumstances): readonly Step[] {
   const suite = [...filesByStage()].flatMap(([stage, files]) => stageSteps(stage!, files, isFull));
   return [
     BUILD,
     PACKAGE,
-    commandStep("npm test", "npm test", {
-      isGate: true,
-      runsOn: "machine",
-      packages: STAGES.flatMap(({ suite, packages = [] }) => (suite === "short" ? packages : [])),
-    }),
-    // It builds the program anew.
-    commandStep("demo", "npm run demo && dist/quorate lab --name demo down", {
-      isGate: true,
-      runsOn: "machine",
-    }),
-    ...packageSteps(),
-    ...compatSteps(),
+    commandStep("npm test", "npm test", { isGate: true, runsOn: "machine" }),
+    ...bareSteps(),
+    INSTALLATION,
     ...pcsSteps(isFull),
     ...labSteps(isFull),
     ...suite.filter(({ runsOn }) => runsOn !== "machine"),
+    ...compatSteps(),
+    OTHER_PACKAGE_SCENES,
     ...referenceSteps(isFull),
     ...fullSimulationSteps(),
     ...seededSteps(SEED),
-    ...smallCaseSteps(hasCoreChanged),
+    ...smallCaseSteps(),
     ...machineSteps(isFull),
     ...suite.filter(({ runsOn }) => runsOn === "machine"),
   ];

@@ -1,15 +1,13 @@
-/** The results of the steps of a release. Each belongs to a commit, and has a file of its own, so that those of two machines can be copied together. */
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+/** Which results count for a release, and which steps are due (test/README.md "A release"). */
 import { join } from "node:path";
+import { type Row, readRows, writeRow } from "./results-file.ts";
 import type { Result } from "./routine.ts";
-import { fileNameOf, type Step } from "./step.ts";
+import type { Step } from "./step.ts";
 
-interface Stored extends Pick<Result, "kind" | "skipped" | "minutes"> {
-  readonly step: string;
-  readonly commit: string;
-  /** When the step ended, in milliseconds since 1970. */
-  readonly time: number;
-}
+/** It is tracked, so that another machine goes on from it. */
+export const RESULTS_FILE = "test/results.md";
+
+const CODE = ["--", ".", `:!${RESULTS_FILE}`];
 
 export function git(root: string, ...words: readonly string[]): string {
   const done = Bun.spawnSync(["git", ...words], { cwd: root });
@@ -17,31 +15,37 @@ export function git(root: string, ...words: readonly string[]): string {
   return done.stdout.toString().trim();
 }
 
-/** Returns the commit that a checkout has; undefined if a file differs from it, or is new. */
+/** Returns the commit that a checkout has; undefined if a file other than the results differs from it, or is new. */
 function commitOf(root: string): string | undefined {
-  const changes = git(root, "--no-optional-locks", "status", "--porcelain", "-unormal");
-  return changes === "" ? git(root, "rev-parse", "HEAD") : undefined;
+  const changes = git(root, "--no-optional-locks", "status", "--porcelain", "-unormal", ...CODE);
+  return changes === "" ? git(root, "rev-parse", "HEAD").slice(0, 12) : undefined;
 }
 
-export class Results {
-  /** That of the checkout when this call began. A tree with changes has none, and so no results. */
-  readonly commit: string | undefined;
-  /** Those of the commits since the latest release, the oldest first. */
-  private readonly stored: Stored[];
+/** Returns whether HEAD differs from a commit in nothing but the results. That is false for a commit which this clone lacks. */
+const hasCodeOf = (root: string, commit: string): boolean =>
+  Bun.spawnSync(["git", "diff", "--quiet", commit, "HEAD", ...CODE], { cwd: root }).success;
 
+export class Results {
+  /** That of the checkout when this call began. A tree with changes has none, and so gets no results. */
+  readonly commit: string | undefined;
+  private rows: ReadonlyMap<string, Row>;
+  private readonly file: string;
+  /** The commits of rows that have the code of this checkout. */
+  private readonly current: ReadonlySet<string | undefined>;
+
+  /** @param release the name of the latest one. @throws Error if the file is damaged */
   constructor(
     private readonly root: string,
-    private readonly folder: string,
-    latestRelease: string,
+    private readonly release: string,
+    file = RESULTS_FILE,
   ) {
     this.commit = commitOf(root);
-    const commits = new Set(git(root, "rev-list", "HEAD", `^${latestRelease}`).split("\n"));
-    mkdirSync(folder, { recursive: true });
-    this.stored = readdirSync(folder)
-      .filter((name) => name.endsWith(".json"))
-      .map((name): Stored => JSON.parse(readFileSync(join(folder, name), "utf8")))
-      .filter(({ commit }) => commit === this.commit || commits.has(commit))
-      .sort((a, b) => a.time - b.time);
+    this.file = join(root, file);
+    this.rows = readRows(this.file, release);
+    const commits = [...new Set(this.rows.values().map(({ commit }) => commit))];
+    this.current = new Set(
+      this.commit && [this.commit, ...commits.filter((one) => hasCodeOf(root, one))],
+    );
   }
 
   /** Returns why a step that ends now has no result; undefined if it has one. */
@@ -51,47 +55,47 @@ export class Results {
   }
 
   /** Returns why the result was not kept; undefined if it was. */
-  keep(step: Step, { kind, skipped, minutes }: Result): string | undefined {
+  keep({ name }: Step, { kind, minutes }: Result): string | undefined {
     const why = this.whyVoid();
     if (why !== undefined) return why;
-    const commit = this.commit!;
-    const stored = { step: step.name, commit, time: Date.now(), kind, skipped, minutes };
-    const file = join(this.folder, `${fileNameOf(step)}-${commit}.json`);
-    writeFileSync(`${file}.new`, JSON.stringify(stored));
-    renameSync(`${file}.new`, file);
-    this.stored.push(stored);
+    writeRow(this.file, this.release, { step: name, commit: this.commit!, verdict: kind, minutes });
+    this.rows = readRows(this.file, this.release);
     return undefined;
   }
 
-  /** In the gate, only the result on this commit counts; in the turns, the latest one, so that a failure outweighs an earlier pass. */
-  resultOf({ name, isGate }: Step): Stored | undefined {
-    return this.stored.findLast(
-      ({ step, commit }) => step === name && (!isGate || commit === this.commit),
-    );
+  /** A row of the turns counts until the next release, and one of the gate for as long as the code stays the same. */
+  resultOf({ name, isGate }: Step): Row | undefined {
+    const row = this.rows.get(name);
+    return !isGate || this.current.has(row?.commit) ? row : undefined;
   }
 
   hasPassed(step: Step): boolean {
-    return this.resultOf(step)?.kind === "passed";
+    return this.resultOf(step)?.verdict === "passed";
   }
 
-  /** Returns those that have not passed on this commit: first those without a pass that counts, and then the oldest result first. */
+  /** Returns those that have not passed on this code: first those without a result, then those that have failed, then the oldest pass. */
   due(steps: readonly Step[]): readonly Step[] {
-    const timeOf = (step: Step): number => (this.hasPassed(step) ? this.resultOf(step)!.time : 0);
+    const history = git(this.root, "rev-list", "--reverse", "HEAD").split("\n");
+    const rank = (step: Step): number => {
+      const row = this.resultOf(step);
+      if (row?.verdict !== "passed") return row === undefined ? -3 : -2;
+      return history.findIndex((commit) => commit.startsWith(row.commit));
+    };
+    const ranks = new Map(steps.map((step) => [step, rank(step)]));
     return steps
-      .filter((step) => !this.hasPassed(step) || this.resultOf(step)!.commit !== this.commit)
-      .sort((a, b) => timeOf(a) - timeOf(b));
+      .filter((step) => !this.hasPassed(step) || !this.current.has(this.resultOf(step)!.commit))
+      .sort((a, b) => ranks.get(a)! - ranks.get(b)!);
   }
 
   /** Returns the results in Markdown. */
   table(steps: readonly Step[]): string {
     const { gate = [], turns = [] } = Object.groupBy(steps, (s) => (s.isGate ? "gate" : "turns"));
     const rows = [...gate, ...turns].map((step) => {
-      const { kind = "NOT RUN", skipped = 0, minutes, commit = "" } = this.resultOf(step) ?? {};
-      const result = skipped > 0 ? `${kind} (skipped tests: ${skipped})` : kind;
+      const { verdict = "NOT RUN", minutes, commit = "" } = this.resultOf(step) ?? {};
       const part = step.isGate ? "gate" : "turns";
-      return [part, step.name, result, minutes?.toFixed(1) ?? "", commit.slice(0, 8)];
+      return [part, step.name, verdict, minutes?.toFixed(1) ?? "", commit.slice(0, 8)];
     });
-    const head = ["part", "step", "result", "minutes", "commit"];
+    const head = ["part", "step", "verdict", "minutes", "commit"];
     const widths = head.map((title, at) =>
       Math.max(title.length, ...rows.map((row) => row[at]!.length)),
     );

@@ -10,20 +10,14 @@ import { isMissing } from "../missing.ts";
 import { SHARES } from "../releases/own-tests.ts";
 import { choose } from "./choice.ts";
 import { COMPUTING_LIMIT_MS } from "./limits.ts";
-import {
-  CORE,
-  firstSequenceOf,
-  hasCoreChanged,
-  LONG_IN_GATE,
-  releaseSteps,
-} from "./release-steps.ts";
-import { git, Results } from "./results.ts";
+import { firstSequenceOf, releaseSteps } from "./release-steps.ts";
+import { git, RESULTS_FILE, Results } from "./results.ts";
 import { runRoutine } from "./routine.ts";
 import { ROOT } from "./stages.ts";
 import { fileNameOf, narrowed, type Step } from "./step.ts";
 
-const steps = releaseSteps({ isFull: false, hasCoreChanged: true });
-const fullSteps = releaseSteps({ isFull: true, hasCoreChanged: true });
+const steps = releaseSteps({ isFull: false });
+const fullSteps = releaseSteps({ isFull: true });
 const filesOf = (some) => some.flatMap(({ work }) => work.files ?? []);
 const lineOf = ({ work }) => work.command?.[2] ?? "";
 const namesOf = (some) => some.map(({ name }) => name);
@@ -64,12 +58,7 @@ describe("the steps of a release", () => {
   );
 
   test("have each of the latest release's files once", () => {
-    const names = (kind, count) => Array.from({ length: count }, (_, at) => `${kind}${at}`);
-    const parts = [
-      { name: "commands", files: names("c", 5) },
-      { name: "rehearsals", files: names("r", 3) },
-      ...names("h", 11).map((file) => ({ name: `hosts: ${file}`, files: [file] })),
-    ];
+    const parts = Array.from({ length: 11 }, (_, at) => ({ name: `hosts: ${at}`, files: [at] }));
     const filesIn = (some) => some.flatMap(({ files }) => files).sort();
     expect(filesIn(Object.values(SHARES).flatMap((share) => share(parts)))).toEqual(filesIn(parts));
   });
@@ -102,34 +91,30 @@ describe("the steps of a release", () => {
   });
 });
 
-describe("the gate", () => {
+test("the gate has the suite, the README's commands, the package, the guide, the downgrade and 500 sequences", () => {
   const gate = steps.filter(({ isGate }) => isGate);
+  const rest = filesOf(choose(["--rest"]).chosen.map(({ job }) => job));
+  const isOfRest = (step) => rest.includes(filesOf([step])[0]);
+  expect(filesOf(gate.filter(isOfRest)).sort()).toEqual(rest.sort());
+  expect(namesOf(gate.filter((step) => !isOfRest(step))).sort()).toEqual([
+    "build",
+    "build packages",
+    "long: downgrade",
+    "long: guide",
+    "minimal Debian: ordinary user",
+    "minimal Debian: root",
+    "npm test",
+    "packages: install and upgrade",
+    "sim: 500 sequences",
+  ]);
+});
 
-  test("has the suite, the latest release's tests, the package, the demo and the manual's main path", () => {
-    const wanted = [
-      ...filesOf(choose(["--rest"]).chosen.map(({ job }) => job)),
-      ...LONG_IN_GATE.map((file) => `./test/${file}`),
-    ];
-    expect(filesOf(gate)).toEqual(expect.arrayContaining(wanted));
-    const compat = Object.keys(SHARES).map((share) => `compat: ${share}`);
-    const others = ["npm test", "demo", "packages: install and upgrade", ...compat];
-    expect(namesOf(gate)).toEqual(expect.arrayContaining(others));
-  });
-
-  test("has the searches only after a change of the core; otherwise they run in turns", () => {
-    const unchanged = releaseSteps({ isFull: false, hasCoreChanged: false });
-    expect(namesOf(unchanged)).toEqual(namesOf(steps));
-    const added = steps.filter(({ isGate }, at) => isGate && !unchanged[at].isGate);
-    const slices = (words, count) =>
-      Array.from({ length: count }, (_, at) => `${words} --jobs 1 --slice ${at + 1}/${count}`);
-    expect(added.map((s) => `${s.env.TIMERS}:${lineOf(s).split("--small")[1]}`)).toEqual([
-      ...slices("new: --events 2", 8),
-      ...slices(`new: --sample 10000 --seed ${firstSequenceOf(VERSION)}`, 4),
-      ...slices("old: --events 1", 1),
-      ...slices(": --walks", 1),
-    ]);
-    expect(CORE.filter((folder) => !existsSync(join(ROOT, folder)))).toEqual([]);
-  });
+test("pairs and sequences have the timers of a new cluster, and the single events also the old ones", () => {
+  const timersOf = (words) => [
+    ...new Set(steps.filter((step) => lineOf(step).includes(words)).map(({ env }) => env.TIMERS)),
+  ];
+  const searches = ["--events 2", "--sample", "--events 1"];
+  expect(searches.map(timersOf)).toEqual([["new"], ["new"], ["new", "old"]]);
 });
 
 test("there are five scripts of tests, and no other program of tests", () => {
@@ -148,14 +133,14 @@ function setting() {
   mkdirSync(root);
   git(root, "init");
   let commits = 0;
-  function commit(path = "code"): string {
-    mkdirSync(join(root, path, ".."), { recursive: true });
-    writeFileSync(join(root, path), String(commits++));
+  /** Without a path, it commits only the results. */
+  function commit(path?: string): string {
+    if (path !== undefined) writeFileSync(join(root, path), String(commits++));
     git(root, "add", "--all");
     git(root, "-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-m", "change");
     return git(root, "rev-parse", "--short=8", "HEAD");
   }
-  const history = { release: commit(), first: commit() };
+  const history = { release: commit("code"), first: commit("code") };
   const step = (name: string, script = "", rest: Partial<Step> = {}): Step => ({
     name,
     work: { command: ["sh", "-c", `cd ${own}; echo ${name} >> trace; ${script}`] },
@@ -164,19 +149,22 @@ function setting() {
     isGate: true,
     ...rest,
   });
-  const open = () => new Results(root, join(own, "results"), history.release);
-  async function call(steps: readonly Step[], interruption = new AbortController().signal) {
+  const open = (clone = root) => new Results(clone, history.release);
+  async function call(
+    steps: readonly Step[],
+    { signal = new AbortController().signal, clone = root } = {},
+  ) {
     writeFileSync(trace, "");
     const said: string[] = [];
-    const kept = open();
+    const kept = open(clone);
     await runRoutine(kept.due(steps), {
       logs: join(own, "logs"),
       say: (line) => said.push(line),
-      interruption,
+      interruption: signal,
       whyStop: () => kept.whyVoid(),
       onResult: (step, result) => kept.keep(step, result),
     });
-    const table = open().table(steps);
+    const table = open(clone).table(steps);
     const rows = table.split("\n").slice(2, -3);
     const results = rows.map((row) => row.split("|")[3].trim());
     const ran = readFileSync(trace, "utf8").split("\n").slice(0, -1);
@@ -189,7 +177,7 @@ const hasNoGit = isMissing("git", "the routine of a release");
 const IN_TURNS = { isGate: false };
 
 describe.skipIf(hasNoGit)("results", () => {
-  test("let a second call repeat only what has failed; another commit repeats the gate", async () => {
+  test("let a second call repeat only what has failed; a commit of more than results repeats the gate", async () => {
     const { own, commit, step, call } = setting();
     const steps = [step("a", "echo why; test -e mended"), step("b")];
     const first = await call(steps);
@@ -197,6 +185,8 @@ describe.skipIf(hasNoGit)("results", () => {
     expect(readFileSync(/see (.*)/.exec(first.said)[1], "utf8")).toBe("why\n");
     writeFileSync(join(own, "mended"), "");
     expect(await call(steps)).toMatchObject({ ran: ["a"], results: ["passed", "passed"] });
+    expect((await call(steps)).ran).toEqual([]);
+    commit();
     expect((await call(steps)).ran).toEqual([]);
     commit("README.md");
     expect((await call(steps)).ran).toEqual(["a", "b"]);
@@ -206,14 +196,14 @@ describe.skipIf(hasNoGit)("results", () => {
     const { history, commit, step, open, call } = setting();
     const steps = [step("t", "", IN_TURNS), step("g")];
     await call(steps);
-    const second = commit();
+    const second = commit("code");
     expect(
       open()
         .table(steps)
         .replaceAll(/\d+\.\d/g, "0.0")
         .split("\n"),
     ).toEqual([
-      "| part  | step | result  | minutes | commit   |",
+      "| part  | step | verdict | minutes | commit   |",
       "| ----- | ---- | ------- | ------- | -------- |",
       "| gate  | g    | NOT RUN |         |          |",
       `| turns | t    | passed  | 0.0     | ${history.first} |`,
@@ -225,26 +215,58 @@ describe.skipIf(hasNoGit)("results", () => {
     expect(open().hasPassed(steps[0])).toBe(false);
   });
 
-  test("of the turns do not count on another branch, or after a later failure", async () => {
-    const { own, root, history, commit, step, open, call } = setting();
-    const turn = step("t", "test ! -e broken", IN_TURNS);
-    const second = commit();
-    await call([turn]);
-    git(root, "checkout", history.first);
-    expect(open().hasPassed(turn)).toBe(false);
-    git(root, "checkout", second);
+  test("are in the file as soon as a step ends, and a new clone goes on from there", async () => {
+    const { own, root, commit, step, call } = setting();
+    const a = step("a", "", IN_TURNS);
+    const b = step(
+      "b",
+      `grep -E '^. a . [0-9a-f]{12} . passed . 0.0 .$' checkout/${RESULTS_FILE}`,
+      IN_TURNS,
+    );
+    expect((await call([a, b])).results).toEqual(["passed", "passed"]);
     commit();
-    expect(open().hasPassed(turn)).toBe(true);
-    writeFileSync(join(own, "broken"), "");
-    expect((await call([turn])).results).toEqual(["FAILED"]);
+    const clone = join(own, "clone");
+    git(own, "clone", "--depth=1", `file://${root}`, clone);
+    const steps = [a, b, step("c", "false", IN_TURNS), step("d", "", IN_TURNS)];
+    expect((await call(steps, { clone })).ran.slice(0, 2)).toEqual(["c", "d"]);
   });
 
-  test("give the order of the turns: none, and then the oldest", async () => {
+  test("of the turns outlive a rewritten history, but not a later failure", async () => {
+    const { own, root, history, commit, step, open, call } = setting();
+    const turn = step("t", "test ! -e broken", IN_TURNS);
+    await call([turn]);
+    git(root, "reset", "--soft", history.release);
+    commit("code");
+    expect(open().hasPassed(turn)).toBe(true);
+    writeFileSync(join(own, "broken"), "");
+    await call([turn]);
+    commit("code");
+    expect(open().resultOf(turn).verdict).toBe("FAILED");
+  });
+
+  test("give the order of the turns: none, a failure, and then the oldest", async () => {
     const { commit, step, call } = setting();
     const [a, b, c] = ["a", "b", "c"].map((name) => step(name, "", IN_TURNS));
-    await call([b, a]);
-    commit();
-    expect((await call([a, b, c])).ran).toEqual(["c", "b", "a"]);
+    const failing = step("f", "false", IN_TURNS);
+    await call([b]);
+    commit("code");
+    await call([a, failing]);
+    commit("code");
+    expect((await call([a, b, failing, c])).ran).toEqual(["c", "f", "b", "a"]);
+  });
+
+  test.each([
+    ["Windows line ends", (text) => text.replaceAll("\n", "\r\n"), undefined],
+    ["a conflict", (text) => `${text}<<<<<<< HEAD\n`, /results.md:8: this is no row/],
+    ["both sides of a merge", (text) => `${text}| t | 1234567 | FAILED | 1.0 |`, /:8: .* two rows/],
+    ["nothing", () => "", /results.md:1: this is not the title/],
+  ])("in a file with %s are read, or the line is named", async (_, edit, error) => {
+    const { root, step, open, call } = setting();
+    const [turn, file] = [step("t", "", IN_TURNS), join(root, RESULTS_FILE)];
+    await call([turn]);
+    writeFileSync(file, edit(readFileSync(file, "utf8")));
+    if (error) expect(open).toThrow(error);
+    else expect(open().hasPassed(turn)).toBe(true);
   });
 
   test.each(["code", "new"])("are not kept if the file %s changes meanwhile", async (file) => {
@@ -252,17 +274,9 @@ describe.skipIf(hasNoGit)("results", () => {
     const steps = [step("a"), step("b", `echo other > checkout/${file}`), step("c")];
     const none = ["NOT RUN", "NOT RUN", "NOT RUN"];
     expect(await call(steps)).toMatchObject({ ran: ["a", "b"], results: none });
-    git(root, "clean", "--force");
+    git(root, "clean", "--force", "--exclude=test");
     git(root, "checkout", ".");
     expect((await call([steps[0], step("b")])).ran).toEqual(["b"]);
-  });
-
-  test("the core has changed if one of its folders differs from the release", () => {
-    const { root, history, commit } = setting();
-    commit("lib/features/web/page.ts");
-    expect(hasCoreChanged(root, history.release)).toBe(false);
-    commit("lib/pacemaker/manager/node/a.ts");
-    expect(hasCoreChanged(root, history.release)).toBe(true);
   });
 });
 
@@ -288,12 +302,12 @@ describe.skipIf(hasNoGit)("a routine", () => {
     };
     const one = `test("a", () => {});`;
     const steps = [tests("all", "", true), tests("some", one, false), tests("meant", one, true)];
-    const suite = step("suite", "echo 'all of it took 1 s; 7 skipped'", { maySkip: true });
+    const suite = step("suite", "echo 'all of it took 1 s; 7 skipped'");
     expect((await call([...steps, suite])).results).toEqual([
-      "SKIPPED (skipped tests: 1)",
-      "SKIPPED (skipped tests: 1)",
-      "passed (skipped tests: 1)",
-      "passed (skipped tests: 7)",
+      "SKIPPED",
+      "SKIPPED",
+      "passed",
+      "SKIPPED",
     ]);
   });
 
@@ -318,7 +332,7 @@ describe.skipIf(hasNoGit)("a routine", () => {
       step(name, "", { work: { files: [file] }, scenes: [name] }),
     );
     const { results, said } = await call(steps);
-    expect(results).toEqual(["passed", "FAILED", "SKIPPED (skipped tests: 1)", "FAILED"]);
+    expect(results).toEqual(["passed", "FAILED", "SKIPPED", "FAILED"]);
     expect(said).toContain("skipped: far: it is far");
   });
 });
@@ -360,7 +374,7 @@ describe.skipIf(hasNoGit)("side by side, a routine", () => {
     writeFileSync(join(own, "hang.ts"), script);
     const interruption = new AbortController();
     const steps = [step("a"), step("b", "mkdir outside; bun hang.ts"), step("c")];
-    const called = call(steps, interruption.signal);
+    const called = call(steps, interruption);
     const [pid, temporary] = await until("the step runs", 60_000, async () => {
       const text = await Bun.file(`${own}/begun`)
         .text()

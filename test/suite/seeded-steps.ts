@@ -38,7 +38,7 @@ export function smallSteps(
   shares: number,
   timers?: "new" | "old",
 ): readonly Step[] {
-  const name = `sim: ${title}${timers === undefined ? "" : `, ${timers} timers`}`;
+  const name = `sim: ${title}`;
   return Array.from({ length: shares }, (_, at) =>
     commandStep(
       shares === 1 ? name : `${name}, ${at + 1} of ${shares}`,
@@ -48,8 +48,8 @@ export function smallSteps(
   );
 }
 
-export const sequenceSteps = (seed: number, timers?: "new"): readonly Step[] =>
-  smallSteps("sequences", `--sample ${SEQUENCES} --seed ${seed}`, 4, timers);
+export const sequenceSteps = (seed: number): readonly Step[] =>
+  smallSteps("sequences", `--sample ${SEQUENCES} --seed ${seed}`, 10, "new");
 
 export function seededSteps(seed: number): readonly Step[] {
   return [

@@ -61,6 +61,7 @@ const SIGNS = {
   snmp: "snmptrap",
   snmptrapd: "snmptrapd",
   strace: "strace",
+  "xz-utils": "xz",
   zsh: "zsh",
 } as const;
 

@@ -214,12 +214,13 @@ export const STAGES: readonly Stage[] = [
     suite: "rest",
     files: /^/,
     // What can skip a test needs more than Node.
-    text: /\.(skipIf|if)\(|\btlsTest\b/,
+    text: /\.(skipIf|if)\(|\b(tlsTest|areCasesMissing)\b/,
     packages: [
       "cluster-glue",
       "curl",
       "fence-agents",
       "fish",
+      "iproute2",
       "libxml2-utils",
       "logrotate",
       "man-db",
@@ -227,6 +228,7 @@ export const STAGES: readonly Stage[] = [
       "openssl",
       "pacemaker-common",
       "rpm",
+      "xz-utils",
       "zsh",
     ],
   },

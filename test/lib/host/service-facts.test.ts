@@ -2,8 +2,9 @@
 import { expect, spyOn, test } from "bun:test";
 import { serviceFacts } from "../../../lib/host/service-facts.ts";
 import * as files from "../../../lib/runtime/ffi/file.ts";
+import { isMissing } from "../../missing.ts";
 
-test.each([
+test.skipIf(isMissing("ip", "the facts of a host's interfaces")).each([
   [20, ["ib0"]],
   [6, undefined],
   [0, undefined],

@@ -24,6 +24,9 @@ test.each([
   expect(outcome).toEqual([letter, isFlushed, warnings]);
 });
 
+const isGuardRunning = () =>
+  Bun.spawnSync(["sh", "-c", "cat /proc/[0-9]*/cmdline"]).stdout.includes(trigger);
+
 test.each([
   ["yes", "is killed", 'process.kill(process.pid, "SIGKILL")', "c"],
   ["yes", "ends on purpose", "guard.release()", ""],
@@ -34,6 +37,6 @@ test.each([
   const module = join(import.meta.dir, "../../../../lib/daemon/pacemakerd/panic.ts");
   const script = `const guard = require("${module}").guardAgainstCrash(${env}, console.error, "${trigger}"); ${end}`;
   await Bun.spawn([process.execPath, "-e", script]).exited;
-  while (Bun.spawnSync(["pgrep", "-f", trigger]).exitCode === 0) await Bun.sleep(10);
+  while (isGuardRunning()) await Bun.sleep(10);
   expect(readFileSync(trigger, "utf8")).toBe(letter);
 });

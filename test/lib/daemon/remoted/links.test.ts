@@ -1,5 +1,5 @@
 /** The port of pacemaker-remoted: who gets in, and what the log says about others. */
-import { afterAll, expect } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -14,6 +14,7 @@ import {
   type LinkFailure,
   type RemoteLink,
 } from "../../../../lib/runtime/remote-link.ts";
+import { isMissing } from "../../../missing.ts";
 import { tlsTest } from "../../support/tls-test.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "links-"));
@@ -134,7 +135,9 @@ async function isAdmitted({ port, events, warnings }, env) {
   return isOpened;
 }
 
-tlsTest(
+const certificateTest = isMissing("openssl", "certificates of remote nodes") ? test.skip : tlsTest;
+
+certificateTest(
   "PCMK_ca_file, PCMK_cert_file, PCMK_key_file and PCMK_crl_file decide who gets in, not the key",
   async () => {
     writeFileSync(keyPath, KEY);
@@ -154,7 +157,7 @@ tlsTest(
   },
 );
 
-tlsTest.each([
+certificateTest.each([
   [{ PCMK_key_file: "" }, "PCMK_ca_file is set, but PCMK_key_file is not"],
   [{ PCMK_crl_file: join(folder, "lost") }, "lost is missing. PCMK_crl_file names it"],
   [{ PCMK_crl_file: keyPath }, "The list of revoked certificates cannot be used"],

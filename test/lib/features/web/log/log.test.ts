@@ -20,6 +20,7 @@ import { pageOf } from "../../../../../lib/features/web/log/pages.ts";
 import { filesOfLog } from "../../../../../lib/runtime/log-blocks.ts";
 import { readLogTail } from "../../../../../lib/runtime/log-tail.ts";
 import { zoneOffset } from "../../../../../lib/runtime/zone.ts";
+import { isMissing } from "../../../../missing.ts";
 import { MemoryHost } from "../../../support/memory-session.ts";
 import { expectDescribed } from "../backend/described.ts";
 
@@ -215,7 +216,9 @@ test("a password is masked in any attribute of XML, and where a line has its sou
   ]);
 });
 
-test("a file that a program has to unpack is searched too", async () => {
+const hasNoXz = isMissing("xz", "the search in packed logs");
+
+test.skipIf(hasNoXz)("a file that a program has to unpack is searched too", async () => {
   const { path, ask } = hostWithLog();
   writeFileSync(`${path}-20260101`, entries(0, 3));
   expect(Bun.spawnSync(["xz", `${path}-20260101`]).exitCode).toBe(0);

@@ -433,6 +433,7 @@ export const bannedExceptions: readonly { readonly file: RegExp; readonly word: 
   // Pure functions.
   { file: /^lib\/base\/xml\/parse\.ts$/, word: /\bBun\.XML\b/ },
   { file: /^lib\/cli\/help\.ts$/, word: /\bBun\.wrapAnsi\b/ },
+  { file: /^lib\/crm\/difference\.ts$/, word: /\bBun\.diff\b/ },
   { file: /./, word: /\bBun\.(CryptoHasher|hash)\b/ },
   { file: /^lib\/pacemaker\/manager\/values\/message-codec\.ts$/, word: /from "node:zlib"/ },
   { file: /^lib\/features\/keepalived\/command\/lines\.ts$/, word: /\bBun\.Glob\b/ },

@@ -1,5 +1,4 @@
 /** The difference between two configurations in crm syntax: each object that has changed, with its lines marked by + and -. */
-import { diffArrays } from "diff";
 import { sameXml } from "../base/xml/diff.ts";
 import type { XmlElement } from "../base/xml/node.ts";
 import { printContext } from "./edit.ts";
@@ -38,7 +37,7 @@ function compareParts(
   now: readonly string[],
   keyOf = (text: string): string => text,
 ): readonly Part[] {
-  const runs = diffArrays(old.map(keyOf), now.map(keyOf), { maxEditLength: MOST_EDITS }) ?? [
+  const runs = Bun.diff.arrays(old.map(keyOf), now.map(keyOf), { maxEditLength: MOST_EDITS }) ?? [
     { removed: true, added: false, count: old.length },
     { removed: false, added: true, count: now.length },
   ];

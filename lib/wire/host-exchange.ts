@@ -23,9 +23,6 @@ const text = v.string();
 /** A span of time, from its first to its last moment. */
 const timeSpan = v.object({ from: integer, to: integer });
 
-/** By the path of a log file, where the part that is not known yet begins. */
-const logPositions = tableOf(integer);
-
 /** By node, TLS records in base64. */
 const tlsRecords = tableOf(text);
 
@@ -83,8 +80,6 @@ const hostQuestion = v.variant("ask", [
   }),
   // Asks for what crm_report collects on that host, as JSON: texts by file name. Times are in epoch seconds.
   v.object({ ask: v.literal("report"), ...timeSpan.entries, secrets: texts }),
-  // Asks for what was added to the host's logs, as JSON (host-log.ts): by node and file, where the last answer ended.
-  v.object({ ask: v.literal("log"), after: tableOf(logPositions) }),
   // Asks for the next lines that a search finds in the host's logs, as JSON (log-search.ts).
   v.object({ ask: v.literal("log-search"), ...logSearchQuestion.entries }),
   // Asks what services have written during their failures, as JSON (evidence.ts).
@@ -109,7 +104,6 @@ const hostAnswer = v.object({
 });
 
 export type TimeSpan = Checked<typeof timeSpan>;
-export type LogPositions = Checked<typeof logPositions>;
 export type TlsRecords = Checked<typeof tlsRecords>;
 export type ChangeQuestion = Checked<typeof changeQuestion>;
 export type HostQuestion = Checked<typeof hostQuestion>;

@@ -17,7 +17,6 @@ import { readConfig } from "../../corosync/conf/config.ts";
 import { DEFAULT_CONF_PATH } from "../../corosync/conf/path.ts";
 import { evidenceHere } from "../../host/evidence/tasks.ts";
 import { hostHealth } from "../../host/host-health.ts";
-import { hostLog } from "../../host/host-log.ts";
 import { searchLog } from "../../host/log-search.ts";
 import { CONF_MODE } from "../../host/ring-files.ts";
 import { serviceFacts } from "../../host/service-facts.ts";
@@ -188,15 +187,6 @@ async function answer(
       return await secrets.answer(question);
     case "report":
       return await report(question);
-    case "log": {
-      const { confFile, nodeName, secretsFolder } = options;
-      const after = question.after[nodeName] ?? {};
-      const log = await hostLog(after, {
-        parts: () => inBackground("logFileParts", confFile, after, secretsFolder),
-        secrets: () => inBackground("allSecrets", secretsFolder),
-      });
-      return { ok: true, text: JSON.stringify(log) };
-    }
     case "log-search":
       return await searchLog(searchOn(options.nodeName, question));
     case "evidence": {

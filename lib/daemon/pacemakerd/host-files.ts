@@ -8,9 +8,7 @@ import { parseJson } from "../../base/json.ts";
 import { encodeText } from "../../base/text-bytes.ts";
 import { unitsWithGuards } from "../../host/agents/unit-files.ts";
 import { healthFiles } from "../../host/host-health.ts";
-import { logFileParts } from "../../host/host-log.ts";
 import {
-  allSecrets,
   deleteSecret,
   newerSecret,
   restoreSecret,
@@ -71,8 +69,6 @@ const tasks = {
   writeGuards,
   readTextFile,
   healthFiles,
-  logFileParts,
-  allSecrets,
   readReport,
   whyIrreplaceable,
   writeDurably,

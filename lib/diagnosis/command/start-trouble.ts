@@ -11,7 +11,7 @@ import { loadConfiguration, lookUpLocalNode } from "../../corosync/system/config
 import { isUnitUsable, unitFile } from "../../host/agents/unit-files.ts";
 import { queuedJob } from "../../host/evidence/jobs.ts";
 import { journalLines, unitWords } from "../../host/evidence/journal.ts";
-import { logFileParts } from "../../host/host-log.ts";
+import { logFileEnds } from "../../host/host-log.ts";
 import { allSecrets } from "../../host/secrets.ts";
 import { isBehindOthers } from "../../pacemaker/systemd/jobs.ts";
 import { readTextFile, readWhole } from "../../runtime/disk.ts";
@@ -83,7 +83,7 @@ interface Log {
 /** Returns some lines of the log files that were written since corosync's last start. */
 function logInFiles(file: string, isWanted: (line: string) => boolean, since = 0): Log {
   try {
-    const logs = logFileParts(file, {}).flatMap(({ path, text }) => {
+    const logs = logFileEnds(file).flatMap(({ path, text }) => {
       const [all, at] = [text.split("\n"), changedAt(path)];
       const lines = all
         .slice(all.findLastIndex((line) => STARTING.test(line)) + 1)

@@ -8,10 +8,8 @@ import { answerHosts } from "../../../lib/daemon/pacemakerd/host-answers.ts";
 import { inBackground } from "../../../lib/daemon/pacemakerd/host-files.ts";
 import { readSecret, writeSecret } from "../../../lib/host/secrets.ts";
 import { manageSecret, shareSecrets } from "../../../lib/tools/resource/cib-secret.ts";
-import type { HostQuestion } from "../../../lib/wire/host-exchange.ts";
 import { decodeHostMessage, encodeHostMessage } from "../../../lib/wire/host-exchange.ts";
 import { type HostHealth, readHealth } from "../../../lib/wire/host-health.ts";
-import { readHostLog } from "../../../lib/wire/host-log.ts";
 import type { CpgEvent } from "../../../lib/wire/ipc/services-cpg.ts";
 import { MemoryHost } from "../support/memory-session.ts";
 import { memorySession } from "./memory-ipc.ts";
@@ -123,25 +121,24 @@ test("sync spreads no password that the cluster has replaced, but mends one that
   expect(existsSync(join(on(2).folder, "db"))).toBe(false);
 });
 
-test.each([
-  { ask: "configuration" },
-  { ask: "health", at: 0, names: [], agents: [] },
-  { ask: "log", after: {} },
-])("a read that hangs holds up only the answer to $ask", async (question) => {
-  const path = confOf("n2");
-  rmSync(path);
-  Bun.spawnSync(["mkfifo", path]);
-  // Also if this thread is blocked, the read ends at some point.
-  const script = 'timeout 3 cat; printf %s "$1" > "$2"';
-  const writer = Bun.spawn(["sh", "-c", script, "sh", CONF, path], { stdin: "pipe" });
-  const answers = askHosts(session(), question, ["n2"]);
-  const early = await Promise.race([answers, Bun.sleep(50)]);
-  writer.stdin.end();
-  const [answer] = await answers;
-  await writer.exited;
-  rmSync(path);
-  expect([early, answer.ok]).toEqual([undefined, true]);
-});
+test.each([{ ask: "configuration" }, { ask: "health", at: 0, names: [], agents: [] }])(
+  "a read that hangs holds up only the answer to $ask",
+  async (question) => {
+    const path = confOf("n2");
+    rmSync(path);
+    Bun.spawnSync(["mkfifo", path]);
+    // Also if this thread is blocked, the read ends at some point.
+    const script = 'timeout 3 cat; printf %s "$1" > "$2"';
+    const writer = Bun.spawn(["sh", "-c", script, "sh", CONF, path], { stdin: "pipe" });
+    const answers = askHosts(session(), question, ["n2"]);
+    const early = await Promise.race([answers, Bun.sleep(50)]);
+    writer.stdin.end();
+    const [answer] = await answers;
+    await writer.exited;
+    rmSync(path);
+    expect([early, answer.ok]).toEqual([undefined, true]);
+  },
+);
 
 test("a host's part of a report includes the directory with the controller's inputs", async () => {
   const report = join(folder, "report");
@@ -295,20 +292,4 @@ test("invalid messages are not decoded", () => {
     '{"id":"a","question":{"ask":"history","spans":[{"from":0}],"limit":1}}',
   ];
   for (const text of bad) expect(decodeHostMessage(new TextEncoder().encode(text))).toBeUndefined();
-});
-
-test("hosts send what was added to their logs, without secrets that they keep", async () => {
-  const path = join(folder, "n2", "corosync.log");
-  writeFileSync(confOf("n2"), `${CONF}logging {\n\tto_logfile: yes\n\tlogfile: ${path}\n}\n`);
-  writeFileSync(path, "one\n");
-  const secret = { ask: "secret", resource: "web", parameter: "token", value: "geheim" } as const;
-  await askHosts(session(), secret, ["n2"]);
-  const ask = async (after: HostQuestion & { readonly ask: "log" }) => {
-    const [answer] = await askHosts(session(), after, ["n2"]);
-    return readHostLog(answer?.text ?? "")?.parts.find((part) => part.path === path);
-  };
-  expect(await ask({ ask: "log", after: {} })).toEqual({ path, text: "one\n", end: 4 });
-  writeFileSync(path, "one\ntwo geheim\n");
-  const news = await ask({ ask: "log", after: { n2: { [path]: 4 } } });
-  expect(news?.text).toBe("two ******\n");
 });

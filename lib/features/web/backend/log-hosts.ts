@@ -1,19 +1,13 @@
 /** Asks the hosts to search their logs: this one through the supervisor, which works without a cluster, and the others over the ring. */
 import { askHostsIfPossible } from "../../../client/host-exchange.ts";
-import { JOURNAL_PART } from "../../../host/host-log.ts";
 import { LOG_SEARCH_MS } from "../../../host/log-search.ts";
 import type { HostAnswer } from "../../../wire/host-exchange.ts";
-import { readHostLog } from "../../../wire/host-log.ts";
 import {
   type FoundOnHost,
-  type HostLogSearch,
   type LogSearchQuestion,
   readFound,
   searchOn,
 } from "../../../wire/log-search.ts";
-import { readHostLines } from "./log-lines.ts";
-import { logMasker, PRIVATE_JOURNAL, searchLogs } from "./log-search.ts";
-import { listSegment } from "./log-segments.ts";
 import type { RouteContext } from "./route-handler.ts";
 
 /** How long the other hosts can take after the first of them. The lines of a late one follow with the next question. */
@@ -23,8 +17,6 @@ const HURRIED_MS = 250;
 /** The reason for a host that was not waited for. */
 export const AWAITED = "it has not answered yet";
 const UNREADABLE = "its answer cannot be read";
-const LIMITED =
-  "its version of Quorate sends only the last 32 kB of each log, so earlier lines are neither shown nor searched. Upgrade it";
 
 /** By node, what it has found, or why nothing is known. */
 export type HostResults = ReadonlyMap<string, FoundOnHost | string>;
@@ -32,34 +24,12 @@ export type HostResults = ReadonlyMap<string, FoundOnHost | string>;
 const resultOf = ({ ok, text }: Pick<HostAnswer, "ok" | "text">): FoundOnHost | string =>
   ok ? (readFound(text) ?? UNREADABLE) : text;
 
-/** Searches the newest lines of a host that cannot search. */
-async function searchNewest(
-  { masking }: RouteContext,
-  { ok, text }: HostAnswer,
-  search: HostLogSearch,
-): Promise<FoundOnHost | string> {
-  const log = ok ? readHostLog(text) : undefined;
-  if (log === undefined) return ok ? UNREADABLE : text;
-  const isPrivate = log.parts.some(({ path }) => path === JOURNAL_PART);
-  if (isPrivate && !search.isAdministrator) return PRIVATE_JOURNAL;
-  const logs = log.parts.map(
-    (part) => [part.path, [listSegment(part.path, readHostLines(part.text, log))]] as const,
-  );
-  const mask = logMasker(await masking.values());
-  const found = await searchLogs(new Map(logs), search, {
-    masking: async () => mask,
-    elapsed: () => 0,
-  });
-  return { ...found, now: log.now, gaps: [LIMITED] };
-}
-
 async function searchOthers(
-  context: RouteContext,
+  { own }: RouteContext,
   question: LogSearchQuestion,
   nodes: readonly string[],
   isHurried: boolean,
 ): Promise<HostResults> {
-  const { own } = context;
   if (nodes.length === 0) return new Map();
   const asked = { ask: "log-search", ...question } as const;
   const [restMs, silence] = isHurried ? [HURRIED_MS, AWAITED] : [REST_MS, "it does not answer"];
@@ -68,12 +38,6 @@ async function searchOthers(
     nodes.map((node) => [node, reason ?? silence]),
   );
   for (const answer of answers) results.set(answer.node, resultOf(answer));
-  const names = answers.filter(({ isUnknown }) => isUnknown).map(({ node }) => node);
-  if (names.length === 0) return results;
-  const newest = await askHostsIfPossible(own, { ask: "log", after: {} }, names, REST_MS);
-  for (const answer of newest.answers) {
-    results.set(answer.node, await searchNewest(context, answer, searchOn(answer.node, question)));
-  }
   return results;
 }
 

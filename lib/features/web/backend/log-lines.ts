@@ -1,6 +1,5 @@
 /** Reads the lines of a host's logs, in each of the formats that the daemons and the journal write. */
 
-import type { HostLog } from "../../../wire/host-log.ts";
 import { type FoundLine, SEVERITIES } from "../../../wire/log-search.ts";
 import { timeOfLine } from "../../report/command/log-slice.ts";
 import { severityWords } from "../log/filter.ts";
@@ -68,20 +67,4 @@ export function readEntry(entry: string, at: number): ReadLine {
   const { severity = "", source = "", text = rest } = found?.groups ?? {};
   const all = [text || line, ...more].join("\n");
   return { at, severity: severities.get(severity.toLowerCase()) ?? "info", source, text: all };
-}
-
-/** Returns the entries in a part of a host's log, the oldest first. */
-export function readHostLines(
-  text: string,
-  { now, offset }: Pick<HostLog, "now" | "offset">,
-): readonly ReadLine[] {
-  const starts = [...text.matchAll(/^/gm)]
-    .map(({ index }) => index)
-    .filter((at) => isEntryAt(text, at));
-  const lines = starts.flatMap((start, index) => {
-    const entry = text.slice(start, starts[index + 1]);
-    const at = timeOfEntry(entry, now, () => offset);
-    return at === undefined ? [] : readEntry(entry, at);
-  });
-  return lines.sort((a, b) => a.at - b.at);
 }

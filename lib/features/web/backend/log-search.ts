@@ -32,7 +32,7 @@ const SEARCH_MS = 600;
 /** The answer goes through the ring. */
 const MOST_CHARACTERS = 128 * 1024;
 const LINE_CHARACTERS = 16 * 1024;
-export const PRIVATE_JOURNAL = "only administrators get the manager's lines in the journal";
+const PRIVATE_JOURNAL = "only administrators get the manager's lines in the journal";
 
 /** The segments of each log, the newest first. */
 export type Logs = ReadonlyMap<string, readonly Segment[]>;

@@ -190,25 +190,3 @@ export function journalSegment(units: readonly string[], until: () => Promise<nu
     },
   };
 }
-
-/** Returns lines that are in memory, the oldest first. An offset is a time and a count, so it stays valid when older lines are gone. */
-export function listSegment(name: string, lines: readonly ReadLine[]): Segment {
-  let offset = 0;
-  const steps = lines.map((line) => {
-    offset = Math.max(offset + 1, line.at * 1000);
-    return { offset, at: line.at, line };
-  });
-  const end = { offset: offset + 1, at: lines.at(-1)?.at ?? 0 };
-  return {
-    name,
-    head: async () => ({ id: name, at: 0 }),
-    seek: async (at) => (at === undefined ? end.offset : at * 1000),
-    read: (from, isBackward) =>
-      isBackward
-        ? steps
-            .filter((step) => step.offset < from)
-            .map((step) => ({ ...step, offset: step.offset + 1 }))
-            .reverse()
-        : [...steps, end].filter((step) => step.offset >= from),
-  };
-}

@@ -12,9 +12,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatTime } from "../../../../../lib/base/time/pattern.ts";
 import { WebBackend } from "../../../../../lib/features/web/backend/backend.ts";
-import { readHostLines, timeOfEntry } from "../../../../../lib/features/web/backend/log-lines.ts";
+import {
+  isEntryAt,
+  readEntry,
+  timeOfEntry,
+} from "../../../../../lib/features/web/backend/log-lines.ts";
 import { logMasker, searchLogs } from "../../../../../lib/features/web/backend/log-search.ts";
-import { FileSegment, listSegment } from "../../../../../lib/features/web/backend/log-segments.ts";
+import { FileSegment } from "../../../../../lib/features/web/backend/log-segments.ts";
 import { selector } from "../../../../../lib/features/web/log/filter.ts";
 import { pageOf } from "../../../../../lib/features/web/log/pages.ts";
 import { filesOfLog } from "../../../../../lib/runtime/log-blocks.ts";
@@ -28,7 +32,18 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 
 /** 23 December 2026, 19:14. */
 const NOW = 1_798_053_240_000;
-const read = (text: string) => readHostLines(text, { now: NOW, offset: 0 });
+function read(text: string) {
+  const starts = [...text.matchAll(/^/gm)].flatMap(({ index }) =>
+    isEntryAt(text, index) ? index : [],
+  );
+  return starts.map((start, next) => {
+    const entry = text.slice(start, starts[next + 1]);
+    return readEntry(
+      entry,
+      timeOfEntry(entry, NOW, () => 0),
+    );
+  });
+}
 const at = (seconds: number) => NOW + seconds * 1000;
 
 test("all formats of the daemons and of the journal are understood", () => {
@@ -264,36 +279,8 @@ test("a page ends where the slowest search has stopped, and the other log goes o
   expect([page.places, page.reached]).toEqual([[place(2), place(5), null], 5]);
 });
 
-test("of a host that sends only its newest lines, each comes once while older ones go", async () => {
-  const tools = { masking: async () => logMasker([]), elapsed: () => 0 };
-  const search = async (text: string, isBackward: boolean, places = {}) => {
-    const logs = new Map([
-      ["x", [listSegment("x", readHostLines(text, { now: Date.now(), offset: 0 }))]],
-    ]);
-    return (await searchLogs(logs, { filter: {}, isBackward, start: { places } }, tools)).parts[0];
-  };
-  const first = await search(entries(0, 5), true);
-  const second = await search(entries(3, 8), false, { x: first.began });
-  const third = await search(entries(3, 8), false, { x: second.ended });
-  expect([first, second, third].map(({ lines }) => numbersOf(lines))).toEqual([
-    [4, 3, 2, 1, 0],
-    [5, 6, 7],
-    [],
-  ]);
-});
-
-test("only whole new lines of a file are read, and after a rotation the new file", () => {
-  const folder = mkdtempSync(join(tmpdir(), "log-tail-"));
-  const path = join(folder, "x.log");
-  try {
-    writeFileSync(path, "first\nsecond\nthi");
-    expect(readLogTail(path, undefined, 11)).toEqual({ text: "second\n", end: 13 });
-    appendFileSync(path, "rd\n");
-    expect(readLogTail(path, 13, 100)).toEqual({ text: "third\n", end: 19 });
-    expect(readLogTail(path, 19, 100)).toEqual({ text: "", end: 19 });
-    writeFileSync(path, "new\n");
-    expect(readLogTail(path, 19, 100)).toEqual({ text: "new\n", end: 4 });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+test("only whole lines at the end of a file are read", () => {
+  const path = join(scratch, "tail.log");
+  writeFileSync(path, "first\nsecond\nthi");
+  expect([readLogTail(path, 11), readLogTail(path, 100)]).toEqual(["second\n", "first\nsecond\n"]);
 });

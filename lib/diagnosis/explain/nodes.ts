@@ -20,14 +20,7 @@ import type { Inquiry } from "./inquiry.ts";
 import { comingLocations } from "./locations.ts";
 import { moveSteps } from "./move-steps.ts";
 import { promoteOn } from "./promotion.ts";
-import {
-  allowOn,
-  furtherStates,
-  leave,
-  type NodeStep,
-  nodeSteps,
-  outsideNodes,
-} from "./remedies.ts";
+import { allowOn, furtherStates, leave, nodeSteps, outsideNodes } from "./remedies.ts";
 import { accountOf, type ScoreAccount } from "./scores.ts";
 
 /** Returns why a node cannot be used at all; undefined if it can. */
@@ -76,16 +69,11 @@ function ownBans(
   return own;
 }
 
-/** A remedy, and the ban that it lifts; without `ban`, it is about the decision itself. */
-export interface AimedRemedy extends NodeStep {
-  readonly ban?: Cause | StatusCause;
-}
-
 /** The answers so far by resource, as many chains can lead to one; undefined while it is asked. */
-type Asked = Map<string, readonly AimedRemedy[] | undefined>;
+type Asked = Map<string, readonly Remedy[] | undefined>;
 
-function distinct(all: readonly AimedRemedy[]): AimedRemedy[] {
-  return [...new Map(all.map((r) => [stepKey(r.remedy), r])).values()];
+function distinct(all: readonly Remedy[]): Remedy[] {
+  return [...new Map(all.map((r) => [stepKey(r), r])).values()];
 }
 
 /** Returns what allows a resource to run on a node. */
@@ -94,18 +82,14 @@ function remediesOn(
   resource: ResourceState,
   node: NodeState,
   asked: Asked,
-): readonly AimedRemedy[] {
+): readonly Remedy[] {
   const known = asked.get(resource.id);
   if (known !== undefined) return known;
   asked.set(resource.id, undefined);
-  const all = ownBans(inquiry, resource, node, accountOf(inquiry, resource, node)).flatMap(
-    (ban) => {
-      const remedies =
-        ban.kind === "colocation"
-          ? companionRemedies(inquiry, ban, node, asked)
-          : remediesFor(inquiry, ban, resource, node);
-      return remedies.map((remedy) => ({ remedy, ban }));
-    },
+  const all = ownBans(inquiry, resource, node, accountOf(inquiry, resource, node)).flatMap((ban) =>
+    ban.kind === "colocation"
+      ? companionRemedies(inquiry, ban, node, asked)
+      : remediesFor(inquiry, ban, resource, node),
   );
   const found = distinct(all);
   asked.set(resource.id, found);
@@ -127,7 +111,7 @@ function companionRemedies(
   const there = leaves.find(({ id }) => inquiry.schedule.placements.get(id) === node.name);
   if (other.promotable && there !== undefined) return promoteOn(inquiry, there, node);
   const blocked = leaves.flatMap((leaf) => remediesOn(inquiry, leaf, node, asked));
-  if (blocked.length > 0) return blocked.map(({ remedy }) => remedy);
+  if (blocked.length > 0) return blocked;
   const places = leaves.flatMap(({ id }) => inquiry.schedule.placements.get(id) ?? []);
   // An instance without a node goes there by itself once the node can be used.
   if (places.length < leaves.length && other.variant !== "group") return [];
@@ -201,12 +185,13 @@ function advantages(
   return inFavour.map(({ cause }) => cause);
 }
 
+/** Returns what makes a resource able to run on a node about which this was decided. */
 function remediesAfter(
   inquiry: Inquiry,
   leaf: ResourceState,
   node: NodeState,
   decision: Decision,
-): readonly AimedRemedy[] {
+): readonly Remedy[] {
   switch (decision.kind) {
     case "node": {
       // The rules that forbid this node would still do so once it is back.
@@ -214,31 +199,20 @@ function remediesAfter(
       const own = nodeSteps(inquiry, decision.state, node);
       const isAllowed =
         inquiry.status.options.symmetric || accountOf(inquiry, leaf, node).score !== undefined;
-      const allow: AimedRemedy = { remedy: allowOn(leaf, node), ban: { kind: "node-score" } };
-      return [...own, ...(isAllowed ? [] : [allow]), ...others];
+      return [...own, ...(isAllowed ? [] : [allowOn(leaf, node)]), ...others];
     }
     case "not-allowed":
-      return [{ remedy: allowOn(leaf, node) }];
+      return [allowOn(leaf, node)];
     case "forbidden":
       return remediesOn(inquiry, leaf, node, new Map());
     case "negative":
     case "lower":
     case "equal":
-      return moveSteps(inquiry, leaf, node).map((remedy) => ({ remedy }));
+      return moveSteps(inquiry, leaf, node);
     case "chosen":
     case "held":
       return [];
   }
-}
-
-/** Returns what makes a resource able to run on a node about which this was decided, each step once. */
-export function aimedRemedies(
-  inquiry: Inquiry,
-  leaf: ResourceState,
-  node: NodeState,
-  decision: Decision,
-): AimedRemedy[] {
-  return distinct(remediesAfter(inquiry, leaf, node, decision));
 }
 
 /** Returns whether a node counts for a resource: the nodes inside bundles exist only for what runs in them. */
@@ -271,7 +245,7 @@ export function explainNodes(inquiry: Inquiry, leaf: ResourceState): NodeExplana
       lastFailure: lastFailure(inquiry.status, leaf, node, inquiry.live.evidence),
       reasons: account.reasons,
       ...(coming.length > 0 && { coming }),
-      remedies: aimedRemedies(inquiry, leaf, node, decision).map(({ remedy }) => remedy),
+      remedies: distinct(remediesAfter(inquiry, leaf, node, decision)),
     };
   });
 }

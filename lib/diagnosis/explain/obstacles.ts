@@ -269,7 +269,7 @@ function notProbed(inquiry: Inquiry, leaf: ResourceState): Obstacle[] {
   if (nodes.length === 0) return [];
   const remedies = nodes.flatMap((node) => {
     const state = stateOf(inquiry, node);
-    return state === undefined ? [] : nodeSteps(inquiry, state, node).map(({ remedy }) => remedy);
+    return state === undefined ? [] : nodeSteps(inquiry, state, node);
   });
   return [{ kind: "not-probed", nodes: nodes.map(({ name }) => name), remedies }];
 }

@@ -95,29 +95,20 @@ function endState(status: ClusterStatus, state: NodeStateName, node: NodeState):
 }
 
 /** A step that makes a node usable. */
-export interface NodeStep {
-  readonly remedy: Remedy;
-  /** The further state of the node that it ends; undefined for the first one. */
-  readonly state?: SetAside | undefined;
-}
-
 /** Returns all that makes a node usable again, beginning with the end of `state`. */
 export function nodeSteps(
   { status, seen }: Pick<Inquiry, "status" | "seen">,
   state: NodeStateName,
   node: NodeState,
-): NodeStep[] {
+): Remedy[] {
   const outside = outsideNodes(status).find((one) => one.node === node.name);
-  if (outside !== undefined) return [{ remedy: endOutside(outside) }];
+  if (outside !== undefined) return [endOutside(outside)];
   const isFutile =
     (state === "offline" || state === "unclean") && seen.notStopped.includes(node.name);
   return [
-    ...(state === "unclean" ? [{ remedy: endUnclean(node, seen) }] : []),
-    { remedy: isFutile ? WHY_MISSING : endState(status, state, node) },
-    ...furtherStates(status, state, node).map((one) => ({
-      remedy: endState(status, one, node),
-      state: one,
-    })),
+    ...(state === "unclean" ? [endUnclean(node, seen)] : []),
+    isFutile ? WHY_MISSING : endState(status, state, node),
+    ...furtherStates(status, state, node).map((one) => endState(status, one, node)),
   ];
 }
 

@@ -6,7 +6,7 @@ import { element, idOf, withChild, type XmlElement } from "../../base/xml/node.t
 import { withSection } from "../../pacemaker/cib/document.ts";
 import { rawClusterOption, withNvpair } from "../../pacemaker/cib/properties.ts";
 import { configuredIds } from "../../pacemaker/cib/upgrade-3.ts";
-import { type CheckFinding, FORMER_IDS } from "./finding.ts";
+import type { CheckFinding } from "./finding.ts";
 
 const SET = "quorate-check";
 const NAME = "acknowledged-findings";
@@ -43,12 +43,14 @@ export function shownName(finding: CheckFinding): string {
   return name === undefined || others.length > 0 ? finding.id : name;
 }
 
+/** By an id that a stored acknowledgement can have, the finding's id today. */
+const RENAMED_IDS: ReadonlyMap<string, CheckFinding["id"]> = new Map([
+  ["fence-device-confined", "fence-device-only-on-target"],
+]);
+
 /** Returns ID or ID/SUBJECT as the finding has it today. Up to 0.5.0, each rule of a location was a subject of its own. */
 export const currentName = (root: XmlElement, name: string): string =>
-  configuredIds(root, name).replace(
-    /^[^/]+/,
-    (id) => [...FORMER_IDS].find(([, former]) => former === id)?.[0] ?? id,
-  );
+  configuredIds(root, name).replace(/^[^/]+/, (id) => RENAMED_IDS.get(id) ?? id);
 
 /** Separates the findings that need attention from those that the configuration acknowledges. */
 export function byAcknowledgement<Finding extends CheckFinding>(

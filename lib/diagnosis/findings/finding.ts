@@ -114,11 +114,6 @@ export const TEMPLATE_MARK = "  # template";
 export const withheldText = (reason: string): string =>
   `The usual command is not offered, because ${reason.replace(/[.?]$/, "")}.`;
 
-/** By the id of a finding, another one under which an earlier release has reported it. */
-export const FORMER_IDS: ReadonlyMap<FindingId, string> = new Map([
-  ["fence-device-only-on-target", "fence-device-confined"],
-]);
-
 /** Returns a remedy as JSON has it: with its command as a line for the shell, and all its sentences as `danger`. */
 function remedyJson(remedy: RemedyCommand): Readonly<Record<string, unknown>> {
   const members = Object.entries(remedy).flatMap(([name, value]) => {
@@ -138,8 +133,7 @@ export function findingJson<Finding extends CheckFinding>(finding: Finding) {
     missingNodes: _missingNodes,
     ...shown
   } = finding;
-  const formerId = FORMER_IDS.get(finding.id);
-  return { ...shown, ...(formerId && { formerId }), remedies };
+  return { ...shown, remedies };
 }
 
 /** Groups keys by their value; the value that most keys have comes first. */

@@ -15,7 +15,7 @@ import type { TicketVerb } from "../../crm/ports.ts";
 import { localTime } from "../../host/local-time.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { CallOption, type CibRequest } from "../../pacemaker/cib/operations.ts";
-import { cdataElement, PlainError, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
+import { PlainError, type ToolBody, type ToolOutput } from "../output/tool-output.ts";
 
 interface Job {
   readonly force: boolean;
@@ -140,8 +140,6 @@ function showXml(
   output.line(title);
   output.raw(text);
   for (const node of elements) output.xml(node);
-  // The latest release prints this member, so scripts may read it.
-  if (output.format === "json") output.xml(cdataElement("output", text));
   return output.finish(Exit.ok);
 }
 

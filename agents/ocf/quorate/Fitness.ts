@@ -57,9 +57,9 @@ interface StoredFitness extends FitnessMemory {
   readonly publishedAt?: number | undefined;
   /** For a hook: the manager's occasion at its last run. */
   readonly occasion?: string | undefined;
-  readonly hasRepeatFailed?: boolean;
-  /** 0.5.0 neither writes nor clears this, so it counts only with `hasRepeatFailed`. */
   readonly failing?: FailingRepeat | undefined;
+  /** Only written: after a downgrade, 0.8.0 ignores `failing` without it. */
+  readonly hasRepeatFailed?: boolean;
   /** The hook has begun, and its end has not been seen. */
   readonly isInHook?: boolean;
 }
@@ -142,9 +142,9 @@ const isRepeatable = (call: AgentCall, was: StoredFitness): boolean =>
 function* repeatHook(call: AgentCall, host: FitnessHost, was: StoredFitness): Steps<number> {
   const given = call.parameter(HOOK_OCCASION);
   const isNew = given !== "" && given !== was.occasion;
-  let failing = was.hasRepeatFailed ? was.failing : undefined;
-  if (isNew || (was.hasRepeatFailed && host.uptimeMs() >= (failing?.retryAt ?? 0))) {
-    const problem = yield* runHook(call, host, was, was.hasRepeatFailed ? 0 : 2 * MISS_MS);
+  let { failing } = was;
+  if (isNew || (failing && host.uptimeMs() >= failing.retryAt)) {
+    const problem = yield* runHook(call, host, was, failing ? 0 : 2 * MISS_MS);
     const now = host.uptimeMs();
     const since = failing && !isNew ? failing.since : now;
     const retryAt = now + Math.min((now - since) / 2, LONGEST_RETRY_MS);

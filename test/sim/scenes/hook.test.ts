@@ -225,24 +225,15 @@ test("a repeat that fails is reported and tried again, but moves nothing", () =>
     node: "server6",
     cause: "the hook fails when it is repeated: the answer is wrong",
   });
+  // After a downgrade, 0.8.0 retries the hook only with this member.
+  const { files } = hosts.bootOf(stage.node("server6"));
+  const [, state] = [...files].find(([name]) => name.includes("www-hook"));
+  expect(JSON.parse(state).hasRepeatFailed).toBe(true);
   stage.world.crash(stage.node("server7"));
   stage.pass(20);
   expect(healthOn(stage, "server6").condition).toBe("degraded");
   hosts.hookAnswer = () => "ok";
   stage.pass(15);
-  expectRouted(scene);
-});
-
-test("a repeat that has failed under 0.5.0 is tried again after an upgrade, until it succeeds", () => {
-  const scene = serving(HOOKED);
-  const { stage, hosts } = scene;
-  const { files } = hosts.bootOf(stage.node(hosts.route));
-  const [path, text] = [...files].find(([name]) => name.includes("www-hook"));
-  files.set(path, JSON.stringify({ ...JSON.parse(text), hasRepeatFailed: true }));
-  hosts.route = undefined;
-  hosts.hookRuns.length = 0;
-  stage.pass(60);
-  expect(hosts.hookRuns).toHaveLength(1);
   expectRouted(scene);
 });
 

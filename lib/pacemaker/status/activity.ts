@@ -67,7 +67,7 @@ export function isKnownDown(resource: XmlElement): boolean {
   return isDown(resource, true);
 }
 
-/** The same, but an ignored stop proves nothing. For replicated state, which the latest release has to compute alike. */
+/** The same, but an ignored stop proves nothing. Replicated state depends on it, so a change needs a gate. */
 export function isProvenDown(resource: XmlElement): boolean {
   return isDown(resource, false);
 }

@@ -156,15 +156,11 @@ export function withNeeded(status: ClusterStatus, names: readonly string[]): Rea
   return withBases(names, dependenciesIn(status));
 }
 
-/**
- * Returns what stays on a node that has to stop everything, but not these primitives.
- * @param mayWaitForClones the scheduler does so for the only active instance of a clone, unless the controller hides that
- */
+/** Returns what stays on a node that has to stop everything, but not these primitives. */
 export function withHeldUp(
   status: ClusterStatus,
   unmanaged: readonly string[],
   blocked: readonly string[],
-  mayWaitForClones = false,
 ): ReadonlySet<string> {
   const pairs = [...dependenciesIn(status)].filter(({ needs }) => needs !== "nothing");
   const alone = new Set([...unmanaged, ...blocked]);
@@ -179,7 +175,7 @@ export function withHeldUp(
     order === "symmetrical" &&
     topOf(byName.get(dependent)!).variant === "clone" &&
     !nearBlocked.has(dependent);
-  const waiting = pairs.filter((one) => mayWaitForClones || !isPassed(one));
+  const waiting = pairs.filter((one) => !isPassed(one));
   // A symmetrical order does not wait for what is only unmanaged, but for what that holds up.
   const held = waiting.flatMap(({ base, dependent, order }) => {
     if (!alone.has(dependent)) return [];

@@ -98,7 +98,7 @@ const besideRelease = test.skipIf(isReleaseMissing("comments beside the latest r
 besideRelease("the latest release reads the files of a node that has comments", () => {
   const { disk } = Stage.open(TEXT).node("server6");
   const files = new Map(disk.filesIn(CIB_FOLDER));
-  const { loadStored: ofOld } = ofRelease("cib/load.ts");
+  const { loadStored: ofOld } = ofRelease("replication/cib/load.ts");
   const { cib, errors } = ofOld(CIB_FOLDER, (path) => files.get(path));
   expect(errors).toEqual([]);
   expect(writeXml(cib.root)).toContain('<group id="all">');

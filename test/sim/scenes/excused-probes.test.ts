@@ -71,7 +71,7 @@ test("that node is asked again before it leaves, although the old place is a gue
 });
 
 test.skipIf(isReleaseMissing("failed probes beside the latest release"))(
-  "nothing is excused beside the latest release, which may become the controller",
+  "a failed probe is excused beside the latest release, too",
   () => {
     const stage = new Stage({}, 1);
     installBeside(stage.world, ["server7"]);
@@ -81,7 +81,8 @@ test.skipIf(isReleaseMissing("failed probes beside the latest release"))(
     stage.pass(10);
     maintain(stage, "db", 1);
     stage.pass(10);
-    expect(stage.status("server6")).toMatch(/db probe on server8/);
+    expect(stage.hostsOf("db")).toBe("server7");
+    expect(stage.status("server6")).not.toMatch(/db probe on server8/);
   },
 );
 

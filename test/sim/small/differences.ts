@@ -6,15 +6,4 @@ export interface Difference {
   readonly cases: readonly string[];
 }
 
-export const DIFFERENCES: readonly Difference[] = [
-  {
-    reason:
-      "A device's list of hosts is read before a fencing, so the node that is cut off has the time to stop its services before it is reset.",
-    cases: [
-      "fenced, cut6to7: stop of db",
-      "promotable, cut6to7: demote of p1",
-      "promotable, cut6to7: stop of p1",
-      "promotable, cut7and8: stop of p1",
-    ],
-  },
-];
+export const DIFFERENCES: readonly Difference[] = [];

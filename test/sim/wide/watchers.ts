@@ -118,7 +118,7 @@ export class Watchers {
   private ofAddress(sim: SimNode): Omit<Watch, "managerLife"> {
     const { world } = this;
     const changes: NetworkChanges = this.isRelease
-      ? new (ofRelease("watching/network-changes.ts").NetworkChanges)()
+      ? new (ofRelease("node/watching/network-changes.ts").NetworkChanges)()
       : new NetworkChanges();
     changes.add({ address: IP });
     const look = () => {

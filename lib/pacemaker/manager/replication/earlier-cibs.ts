@@ -6,7 +6,6 @@ import type { Millis } from "../../../base/core.ts";
 import type { CibDoc } from "../../cib/document.ts";
 import type { Context } from "../members/context.ts";
 import type { Membership } from "../members/membership.ts";
-import { isBefore08 } from "../values/gates.ts";
 import type { MessageOf } from "../values/messages.ts";
 import { votesOf } from "../values/votes.ts";
 
@@ -49,22 +48,22 @@ export class EarlierCibs {
 
   /** The change of the configuration with this number has replaced a CIB. */
   configured(before: CibDoc, upTo: number): void {
-    this.add(before, { upTo }, this.membership.members);
+    this.add(before, { upTo });
   }
 
-  /** A ticket or a transient attribute `maintenance` has changed. The latest release does not confirm that. */
+  /** A ticket or a transient attribute `maintenance` has changed. */
   switched(before: CibDoc): void {
     const { context, membership } = this;
     const position = { upTo: 0, switches: ++this.switches };
-    const confirms = (id: number): boolean =>
-      !isBefore08(membership.statementOf(id)?.version ?? "");
-    this.add(before, position, membership.members.filter(confirms));
+    this.add(before, position);
     context.multicast({ kind: "seen", label: membership.label, ...position });
   }
 
-  private add(doc: CibDoc, position: Position, members: readonly number[]): void {
+  private add(doc: CibDoc, position: Position): void {
     if (this.membership.quorate !== true && this.shared === undefined) this.share(doc);
-    const behind = new Set(members.filter((id) => id !== this.context.config.nodeId));
+    const behind = new Set(
+      this.membership.members.filter((id) => id !== this.context.config.nodeId),
+    );
     if (behind.size === 0) return;
     const all = [...this.replaced, { doc, ...position, behind }];
     this.replaced = all.length > MOST ? all.toSpliced(1, 1) : all;

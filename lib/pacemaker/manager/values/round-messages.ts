@@ -6,8 +6,7 @@ import { flag, integers, label, maybe, message, pairs, text } from "./message-fi
 const names = v.array(v.strictTuple([integer, text]));
 /** A ring's number has 64 bits. */
 const ringSeq = v.pipe(text, v.regex(/^\d{1,20}$/));
-/** The latest release refuses a loss without `takenOver`, so that is sent empty. */
-const loss = v.object({ id: text, ringSeq, stops: flag, takenOver: maybe(texts) });
+const loss = v.object({ id: text, ringSeq, stops: flag });
 
 const claim = v.object({
   resource: text,

@@ -1,6 +1,6 @@
 /**
  * Keeps the carrier checks of services in step with their addresses, whichever tool has changed those (cib/service-carriers.ts).
- * It is an ordinary change of the configuration, so it also reaches the agents of the latest release.
+ * It is an ordinary change of the configuration, so it reaches the agents as any new parameter does.
  */
 import { withCarriersFollowing } from "../../cib/service-carriers.ts";
 import type { Context } from "../members/context.ts";

@@ -8,7 +8,6 @@ import type { AgentOperation, Outcome } from "../members/operations/history.ts";
 import type { ExecutorPort } from "../node/executor/port.ts";
 import { resultLine } from "../node/executor/result-log.ts";
 import { deviceOfOperation } from "../node/fencer/devices.ts";
-import { hasNodeBefore08 } from "../replication/claims/kept.ts";
 import type { Result } from "../values/messages.ts";
 import type { Remotes } from "./connections/remotes.ts";
 
@@ -49,7 +48,6 @@ export function executorPort(
       ),
     mayExcuse: (resource) =>
       parts.controller.doubts.unmanaged.mayExcuse(resource, remote ?? context.self.id),
-    isMixed: () => hasNodeBefore08(context.doc),
     publish: () => parts.publish(),
     result: (operation, outcome, onFail, update) => {
       if (!outcome.endsWithinMs && !outcome.isExcused)

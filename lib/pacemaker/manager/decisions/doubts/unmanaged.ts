@@ -28,7 +28,6 @@ import {
 } from "../../members/operations/history.ts";
 import type { Claims } from "../../replication/claims/claims.ts";
 import { hostOf, isInReach } from "../../replication/remote/state.ts";
-import { isBefore08 } from "../../values/gates.ts";
 import type { Configured } from "../../values/settings.ts";
 import {
   asksToShutDown,
@@ -249,7 +248,6 @@ export class Unmanaged {
     };
     const ofHistories = nodeStates(doc).flatMap((state) => {
       const node = nameIn(state);
-      const keepsHistory = this.keepsHistory(node);
       return [...(this.outdated.get(node.id) ?? [])].flatMap((resource): readonly Doubt[] => {
         const history = historyIn(state, resource);
         if (history === undefined || !this.isDue(resource, node)) return [];
@@ -262,7 +260,7 @@ export class Unmanaged {
           asksToShutDown(doc, node.id) &&
           others.some((one) => hostOf(doc, one.node.uname) !== undefined);
         if (others.length > 0 && !isLastChance) return mustStop ? [] : others;
-        if (isKnownDown(history)) return isManaged || keepsHistory ? [doubt] : [];
+        if (isKnownDown(history)) return [doubt];
         if (mustStop || !this.isInReach(node) || !isRunning(history)) return [];
         // The probe would replace the entry of a failure that the cluster has yet to act on, or that blocks the resource.
         if (this.mayBeBlocked(history)) return [];
@@ -272,7 +270,7 @@ export class Unmanaged {
         const isReliedOn =
           (isManaged && this.mayHaveOtherRole(resource, history)) ||
           (!hasOpenFailure(history) && (!isManaged || isNeeded(resource)));
-        return isReliedOn && keepsHistory ? [doubt] : [];
+        return isReliedOn ? [doubt] : [];
       });
     });
     const unproven = (mustStop ? [] : unasked).flatMap(({ id }) =>
@@ -317,7 +315,6 @@ export class Unmanaged {
         !isFailing(history, countsMonitors) &&
         !this.mayBeBlocked(history) &&
         this.isInReach(node) &&
-        this.keepsHistory(node) &&
         this.isManagedOn(resource, node) &&
         isProbedOn(configured.status, primitive, node.uname) &&
         !this.copies.has(resource, node.id);
@@ -399,14 +396,6 @@ export class Unmanaged {
     this.mark(nodeId, [resource]);
     this.excused.set(nodeId, resource, "excused");
     this.trigger(`Failed probe of ${resource}`);
-  }
-
-  /** Returns whether a probe without news leaves the history as it is. That of 0.7.0 does not (node/executor/repeated-probes.ts). */
-  private keepsHistory({ uname }: NodeName): boolean {
-    const { context, membership } = this;
-    const nodeId = membership.nodeIdOf(hostOf(context.doc, uname) ?? uname) ?? -1;
-    const version = membership.statementOf(nodeId)?.version;
-    return version !== undefined && !isBefore08(version);
   }
 
   /** Returns whether the cluster may have left a resource alone since its failure. */

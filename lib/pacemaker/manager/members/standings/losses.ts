@@ -75,7 +75,6 @@ export class Losses {
       id,
       ringSeq: String(ringSeq),
       stops,
-      takenOver: [],
     }));
     return losses.length > 0 ? { losses } : {};
   }

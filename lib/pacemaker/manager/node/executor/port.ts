@@ -33,8 +33,6 @@ export interface ExecutorPort {
   heldUpRecovery(resource: string): string | undefined;
   /** Returns whether the failure of a probe after a maintenance can wait until the other nodes have been asked. */
   mayExcuse(resource: string): boolean;
-  /** A node runs the latest release, which keeps no records of timers. */
-  isMixed(): boolean;
 }
 
 /** Returns the name of a timer of this executor. */

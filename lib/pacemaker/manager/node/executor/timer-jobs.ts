@@ -78,11 +78,7 @@ export class TimerJobs {
     if (run.action !== "start") return run;
     if (isRemote) this.port.startsRemoteTimer(name);
     const known = isRemote ? undefined : this.records.get(recordKey(name));
-    if (known === undefined) return run;
-    const { servedMs, endedMs, hasRun } = known;
-    // A manager of the latest release may have run the timer since, and reports nothing.
-    const earlierRuns = this.port.isMixed() ? { servedMs, endedMs, hasRun, nextMs: 0 } : known;
-    return { ...run, earlierRuns };
+    return known === undefined ? run : { ...run, earlierRuns: known };
   }
 
   /** A remote node reports no runs, so the next member must assume that it has begun every run that was due. */
@@ -170,7 +166,6 @@ export class TimerJobs {
     const isNewTurn = before === undefined || !isOurs;
     const { settings } = this.context;
     const leaf = settings.primitive(resource);
-    const isStopped = phase === "stopped" && !this.port.isMixed();
     const isPaused = leaf !== undefined && isStoppedOnPurpose(settings.configured.status, leaf);
     const unfinished = this.unfinishedRun(action, report, before);
     return {
@@ -181,7 +176,7 @@ export class TimerJobs {
       endedMs: Math.max(report.endedMs, before?.endedMs ?? 0),
       hasRun: report.hasRun || before?.hasRun === true,
       nextMs: phase === "down" ? (before?.nextMs ?? 0) : nextMs,
-      ...(isStopped && { stoppedMs: atMs, isPaused }),
+      ...(phase === "stopped" && { stoppedMs: atMs, isPaused }),
       ...(running !== undefined && { running }),
       ...(unfinished && { unfinished }),
     };

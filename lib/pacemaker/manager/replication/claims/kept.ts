@@ -4,26 +4,19 @@ import { attr, idOf } from "../../../../base/xml/node.ts";
 import type { CibDoc } from "../../../cib/document.ts";
 import { withHeldUp, withNeeded } from "../../../status/dependencies.ts";
 import { blockableIn, type LeftAlone, leftAloneOn } from "../../../status/left-alone.ts";
-import { REPORT_ATTRIBUTE, readReport } from "../../../status/programs.ts";
 import type { ClusterStatus } from "../../../status/state.ts";
 import { withoutInstance } from "../../../status/tree.ts";
 import { historiesOf } from "../../../status/unreached.ts";
 import { leftRunning } from "../../members/activity.ts";
 import type { NodeStanding } from "../../members/standings/standings.ts";
-import { isBefore08 } from "../../values/gates.ts";
 import type { Settings } from "../../values/settings.ts";
 import {
   hasFailure,
   type NodeName,
   nodeState,
-  nodeStates,
   pendingEntries,
-  transientAttributes,
 } from "../../values/status-section.ts";
 import type { Claim, NodeClaims } from "./node-claims.ts";
-
-const versionOn = (doc: CibDoc, id: string): string | undefined =>
-  readReport(transientAttributes(doc, id).get(REPORT_ATTRIBUTE) ?? "")?.program.version;
 
 /** Returns whether the cluster does not stop a resource on a node, or on any. That may be one that is deleted. */
 export function isLeftAlone(settings: Settings, resource: string, uname = ""): boolean {
@@ -88,14 +81,10 @@ function aloneOn(
 }
 
 /** An unmanaged resource counts as blocked if it can become so while its node is out of sight. */
-function stayingFor(
-  status: ClusterStatus,
-  { unmanaged, blocked }: Alone,
-  isMixed = false,
-): ReadonlySet<string> {
+function stayingFor(status: ClusterStatus, { unmanaged, blocked }: Alone): ReadonlySet<string> {
   if (unmanaged.length + blocked.length === 0) return new Set();
   const blockable = blockableIn(status).intersection(new Set(unmanaged));
-  return withHeldUp(status, unmanaged, [...blocked, ...blockable], isMixed);
+  return withHeldUp(status, unmanaged, [...blocked, ...blockable]);
 }
 
 export interface Staying {
@@ -127,11 +116,6 @@ export function stayingOn(
   });
 }
 
-/** Returns whether a node runs the latest release. */
-export function hasNodeBefore08(doc: CibDoc): boolean {
-  return nodeStates(doc).some((one) => isBefore08(versionOn(doc, idOf(one)) ?? ""));
-}
-
 /** Marks the claims of lost nodes: what they leave alone, what waits for their fencing, and all that these need. */
 export function settleKept(
   lost: readonly Pick<NodeClaims, "node" | "claims">[],
@@ -142,7 +126,7 @@ export function settleKept(
   const busy = lost.filter(({ claims }) => claims.values().some((one) => !one.endsWithManager));
   if (busy.length === 0) return;
   try {
-    markKept(busy, all, doc, settings, hasNodeBefore08(doc));
+    markKept(busy, all, doc, settings);
   } catch {
     // The round must go on, or a side without quorum would not stop. Any of these may be unmanaged.
     for (const claim of busy.flatMap(({ claims }) => [...claims.values()]))
@@ -155,7 +139,6 @@ function markKept(
   all: readonly Pick<NodeClaims, "claims">[],
   doc: CibDoc,
   settings: Settings,
-  isMixed: boolean,
 ): void {
   const { status } = settings.configured;
   const ids = busy.map(({ node }) => node.id);
@@ -167,17 +150,8 @@ function markKept(
     fenced.filter((id) => !settings.isTakenOverUnfenced(id)).map(withoutInstance),
   );
   const alone = busy.map((one) => aloneOn(one, leftAlone.get(one.node.id) ?? [], doc, settings));
-  // Lost nodes may form a ring. A controller of 0.7.0 hides nothing from its scheduler, so a resource on one holds up a stop on another.
-  const together = isMixed ? alone : [];
-  const onAny = {
-    unmanaged: together.flatMap(({ unmanaged }) => unmanaged),
-    blocked: together.flatMap(({ blocked }) => blocked),
-  };
-  const heldByAny = stayingFor(status, onAny, isMixed).difference(
-    new Set(Object.values(onAny).flat()),
-  );
   for (const [at, { claims }] of busy.entries()) {
-    const staying = stayingFor(status, alone[at]!, isMixed).union(heldByAny);
+    const staying = stayingFor(status, alone[at]!);
     for (const [id, claim] of claims) {
       if (claim.endsWithManager || claim.kept === "left") continue;
       if (staying.has(withoutInstance(id))) claim.kept = "unmanaged";

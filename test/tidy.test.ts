@@ -296,6 +296,33 @@ test.each([
   expect(unsoundLines("test/a.test.ts", text)).toHaveLength(faults);
 });
 
+/** Returns why a source's code for the previous release would not be found after the next one (ARCHITECTURE.md "Protocol levels"). */
+function hiddenCompatibility(text: string): string | undefined {
+  const comparison =
+    /version\w*\)?\s*(?:[=!]==|[<>]=?|\??\.(?:startsWith|localeCompare)\()\s*["`]\d+\.\d|\bBun\.semver\b/i;
+  if (comparison.test(text)) return "compares a version";
+  const namesRelease = /\b(?:previous|latest)[\s*/]+release\b/i.test(text);
+  const asks = /\bservesPreviousRelease\b/.test(codeOf(text));
+  return namesRelease && !asks ? "names the release without servesPreviousRelease" : undefined;
+}
+
+test("all code for the previous release asks one function", () => {
+  const faults = sources
+    .filter(({ path }) => /^(agents|cmd|lib)\//.test(path))
+    .map(({ path, text }) => [path, hiddenCompatibility(text)]);
+  expect(faults.filter(([, fault]) => fault !== undefined)).toEqual([]);
+});
+
+test.each([
+  ['version.startsWith("0.7.")', true],
+  ['program.version === "0.8.0"', true],
+  ["/** The latest\n * release lacks it; see servesPreviousRelease. */", true],
+  ["// The previous release lacks it.\nservesPreviousRelease(level);", false],
+  ["// Up to 0.6.0, a stored plan lacks it.", false],
+])("that check objects to %j: %p", (text, objects) => {
+  expect(hiddenCompatibility(text) !== undefined).toBe(objects);
+});
+
 test("each timer of the manager belongs to one file", () => {
   const owners = Map.groupBy(
     sources

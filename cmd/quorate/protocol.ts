@@ -41,7 +41,7 @@ export default defineCommand({
 ${commandList(subCommands, 17)}`,
     arguments: ["NODE"],
     examples: [
-      ["quorate protocol lower 9", "Prepare a downgrade to Quorate 0.7.0"],
+      ["quorate protocol lower 9", "Prepare a downgrade to Quorate 0.8.0"],
       ["quorate protocol waive node3", "Complete an upgrade while node3 is being repaired"],
     ],
     brief: "show the nodes' versions; change the protocol level",

@@ -198,7 +198,7 @@ export function gradualTimers(former: LossTimers, target: ChosenTimers): readonl
   return [...steps, target];
 }
 
-/** Returns whether `consensus` is longer than the two token timeouts that release 0.7.0 derives. */
+/** Returns whether `consensus` is longer than two token timeouts. */
 export function hasLongConsensus(config: CorosyncConfig): boolean {
   const { tokenMs, consensusMs } = timersOf(config);
   return consensusMs > CONSENSUS_TOKENS * tokenMs;

@@ -21,7 +21,7 @@ export function shortConsensus(config: CorosyncConfig): TimerMisfit | undefined 
     consequence:
       consensusMs === consensus
         ? "A node can be fenced for a pause that is shorter than the token timeout"
-        : `This version uses ${consensusMs} ms instead, but Quorate 0.7.0 and the original corosync do not, and can fence a healthy node or run a service twice`,
+        : `Quorate uses ${consensusMs} ms instead, but the original corosync does not, and can fence a healthy node or run a service twice`,
     settings: [["totem.consensus", usualConsensusMs(tokenMs)]],
   };
 }

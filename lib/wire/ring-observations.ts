@@ -8,7 +8,7 @@ import { type Checked, parseJson } from "../base/json.ts";
 /** These keys are only listed for a client that asks for them by this prefix, since programs that read the whole map expect corosync's keys. */
 export const isObservation = (key: string): boolean => key.startsWith("stats.quorate");
 
-/** Names below `stats.`. This one has the time for which corosync has listened, and an earlier release lacks it. */
+/** Names below `stats.`. This one has the time for which corosync has listened, and the original lacks it. */
 export const LISTENED_KEY = "quorate.listened_ms";
 /** Followed by an address. */
 export const SENDER_PREFIX = "quorate.sender.";

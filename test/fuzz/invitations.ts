@@ -19,9 +19,10 @@ const file = {
   text: newClusterConfiguration("web", { name: "server6", addresses: ["10.0.0.6"] }),
 };
 const networks = [{ address: "10.0.0.7", netmask: "255.255.255.0" }];
+const program = { version: "0.9.0", lowest: 9, highest: 9 };
 const samples = [
-  { kind: "request", request: { name: "server7", networks } },
-  { kind: "request", request: { name: "a.b-c", networks, chosen: ["fd00::7"] } },
+  { kind: "request", request: { name: "server7", networks, program } },
+  { kind: "request", request: { name: "a.b-c", networks, chosen: ["fd00::7"], program } },
   { kind: "ready" },
   { kind: "refused", reason: "no" },
 ] satisfies readonly InvitationMessage[];

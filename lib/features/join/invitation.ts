@@ -45,8 +45,8 @@ const joinRequest = v.object({
   force: maybeFlag,
   /** Two nodes with only watchdogs get a warning, as in crmsh, instead of a refusal. */
   expectsMore: maybeFlag,
-  /** Its version, and the protocol levels that it speaks. Releases up to 0.3.0 do not say. */
-  program: v.exactOptional(v.object({ version: text, lowest: integer, highest: integer })),
+  /** Its version, and the protocol levels that it speaks. */
+  program: v.object({ version: text, lowest: integer, highest: integer }),
 });
 
 /** Variables by name, as in /etc/default. */

@@ -1,23 +1,19 @@
-/** What a configuration uses and the latest release lacks: an obstacle to a downgrade. */
+/** Obstacles to a downgrade: what a configuration uses and the release of that downgrade lacks. */
 import { inputs } from "../../base/input-kinds.ts";
 import { commandText } from "../../base/suggested-command.ts";
 import { table } from "../../base/table.ts";
 import { decodeText } from "../../base/text-bytes.ts";
 import { attr, idOf, type XmlElement } from "../../base/xml/node.ts";
 import type { Session } from "../../cli/tool.ts";
-import { readConfig } from "../../corosync/conf/config.ts";
-import { ranInClearText } from "../../corosync/conf/last-encryption.ts";
 import { confPath } from "../../corosync/conf/path.ts";
 import { type ConfNode, parseConf } from "../../corosync/conf/tree.ts";
-import { timersOf } from "../../corosync/settings.ts";
 import { nvpairValue } from "../../pacemaker/cib/attributes.ts";
 import { sectionOf } from "../../pacemaker/cib/document.ts";
 import { SERVICE_MARK } from "../../pacemaker/cib/meta.ts";
 import { OUR_SCHEMA, schemaName, schemaOf } from "../../pacemaker/cib/schema.ts";
-import { filesIn } from "../../runtime/folder-files.ts";
 
 /**
- * What this version knows and the latest release does not, such as "agent ocf:quorate:New",
+ * What this version knows and a downgrade takes away, such as "agent ocf:quorate:New",
  * "parameter ocf:heartbeat:IPaddr2 new" or "option no-quorum-policy=new". The test
  * test/releases/way-back.test.ts derives these names from both, and prints those that are missing.
  */
@@ -110,33 +106,10 @@ export function confObstacles(
   return problems.map(({ line, text }) => `${file}:${line}: ${text}: ${remedy}`);
 }
 
-/** The release would run such a file in clear text, and so refuses to start. */
-function encryptionObstacles(text: string, file: string): readonly string[] {
-  const { config } = readConfig(text, file);
-  if (config?.totem.encryption.byDefault !== "on" || ranInClearText(config, filesIn)) return [];
-  const remedy = "crm corosync set totem.secauth on && crm corosync push && crm corosync reload";
-  return [`${file}: encryption without secauth: ${remedy}`];
-}
-
-/** The release uses a consensus as it is written, also one that this version replaces as too short. */
-function timerObstacles(text: string, file: string): readonly string[] {
-  const { config } = readConfig(text, file);
-  if (config?.totem.consensus === undefined) return [];
-  const { consensusMs } = timersOf(config);
-  if (consensusMs === config.totem.consensus) return [];
-  const remedy = `crm corosync set totem.consensus ${consensusMs} && crm corosync push && crm corosync reload`;
-  return [`${file}: consensus not above the token timeout: ${remedy}`];
-}
-
 /** Returns the obstacles in a CIB and in this host's corosync.conf. */
 export async function obstacles(session: Session, root: XmlElement): Promise<readonly string[]> {
   const file = confPath(session.env);
   if (!session.exists(file)) return cibObstacles(root);
   const text = decodeText(await session.readFile(file, inputs.corosyncConf));
-  return [
-    ...cibObstacles(root),
-    ...confObstacles(text, file),
-    ...encryptionObstacles(text, file),
-    ...timerObstacles(text, file),
-  ];
+  return [...cibObstacles(root), ...confObstacles(text, file)];
 }

@@ -17,7 +17,6 @@ const MOST_ENTRIES = 5000;
 export interface OthersQuestion {
   /** Oldest first. */
   readonly spans: readonly TimeSpan[];
-  /** Hosts of 0.7.0 send all kinds anyway. */
   readonly kinds: readonly HistoryEntry["kind"][] | undefined;
   /** Returns whether older entries are needless. @param cutAt from when on `nodes` have everything */
   readonly isEnough: (nodes: readonly NodeHistory[], cutAt: number) => Promise<boolean>;

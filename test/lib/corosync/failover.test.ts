@@ -123,12 +123,12 @@ test.each([
   [7000, [1490, 2980], [1490, 2980]],
   [8600, [1510, 4530], [1870, 3740]],
   [30_000, [5630, 16_890], [6980, 13_960]],
-])("%d ms give %j, and beside release 0.7.0 its own %j", (ms, alone, mixed) => {
+])("%d ms give %j, and %j with a consensus of two token timeouts", (ms, patient, short) => {
   const waits = (keepsTwoTokens: boolean) => {
     const { totem } = failoverTimers(read(conf(3)), ms, undefined, 1, keepsTwoTokens).config;
     return [totem.token, totem.consensus];
   };
-  expect([waits(false), waits(true)]).toEqual([alone, mixed]);
+  expect([waits(false), waits(true)]).toEqual([patient, short]);
 });
 
 test("beside watchdogs, a node that misses a step gives up before the others have waited for it", () => {

@@ -63,7 +63,7 @@ export const ringOptionMistakes = [
     id: "consensus-below-token",
     level: "warning",
     when: "consensus is not longer than the whole token timeout, as after only token was raised.",
-    why: "Nodes can give up on healthy ones that have not yet noticed a loss, and fence them or start their services a second time. Unless there are exactly two nodes, this version uses 1.2 times the token timeout instead, but Quorate 0.7.0 and the original corosync do not. Set that value, or remove consensus so that it follows the token timeout.",
+    why: "Nodes can give up on healthy ones that have not yet noticed a loss, and fence them or start their services a second time. Unless there are exactly two nodes, Quorate uses 1.2 times the token timeout instead, but the original corosync does not. Set that value, or remove consensus so that it follows the token timeout.",
     find: inTimers(shortConsensus),
   },
   {

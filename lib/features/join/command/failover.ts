@@ -5,10 +5,8 @@ import type { Millis } from "../../../base/core.ts";
 import { durationText } from "../../../base/duration-text.ts";
 import { CrmError } from "../../../base/error.ts";
 import { Exit } from "../../../base/exit.ts";
-import { listText } from "../../../base/list-text.ts";
 import { table } from "../../../base/table.ts";
 import { intervalSetting, parseIntervalMs } from "../../../base/time/interval.ts";
-import { VERSION } from "../../../base/version.ts";
 import { type CommandArgs, printWarnings, requireRoot } from "../../../cli/own-commands.ts";
 import type { Session, ToolResult } from "../../../cli/tool.ts";
 import { currentCib } from "../../../client/cib-source.ts";
@@ -34,11 +32,9 @@ import { powerCutSteps } from "../../../diagnosis/forecast/timing.ts";
 import { type ConfFile, configOf, readConf } from "../../../host/conf-file.ts";
 import { clusterInstant } from "../../../host/local-time.ts";
 import { isTimerKey, keysNotInUse } from "../../../host/ring-files.ts";
-import { isBefore08 } from "../../../pacemaker/manager/values/gates.ts";
 import { type Options, optionsOf } from "../../../pacemaker/manager/values/settings.ts";
 import { type AddressTurns, addressTurns } from "../../../pacemaker/status/takeover-delay.ts";
 import { acceptRisks } from "./change-risks.ts";
-import { currentProtocol } from "./cluster-facts.ts";
 import { changedConf } from "./node-changes.ts";
 import {
   makeChange,
@@ -101,20 +97,6 @@ async function listingConf(session: Session): Promise<ConfFile> {
   const file = await settledConf(session);
   if (hasNodelist(configOf(file).children)) return file;
   throw new CrmError(`${file.path} has no nodelist; set totem.token there`, Exit.unimplemented);
-}
-
-/**
- * Says which nodes may run release 0.7.0; undefined if none does. With a long consensus, such a node can keep its
- * services for too long after a pause.
- */
-async function earlierNodes(session: Session, { names }: Survey): Promise<string | undefined> {
-  const programs = (await currentProtocol(session))?.programs;
-  const earlier = names.flatMap((name) => {
-    const version = programs?.get(name)?.version;
-    if (version === undefined) return `${name} does not report its version`;
-    return isBefore08(version) ? `${name} runs ${version}` : [];
-  });
-  return earlier.length > 0 ? listText(earlier) : undefined;
 }
 
 /** Gives all nodes these timers. Returns the nodes as they are then. @throws CrmError unless all of them use the timers */
@@ -185,7 +167,7 @@ async function changeTimers(
 
 /**
  * Gives all nodes the timers for a time.
- * @param keepsTwoTokens also if all nodes could have a longer consensus
+ * @param keepsTwoTokens `consensus` stays at two token timeouts, also for a long time
  * @throws CrmError
  */
 export async function setFailover(
@@ -197,19 +179,13 @@ export async function setFailover(
   const file = await listingConf(session);
   const config = configOf(file);
   const [guard, turns] = [await guardOf(session), await currentTurns(session)];
-  const timersWith = (hasTwoTokens: boolean): FailoverTimers => {
-    // Only a group is a reason to refuse. The time that is printed counts other chains, too.
-    const fitting = failoverTimers(config, ms, guard?.time, turns.all, hasTwoTokens);
-    if (fitting.failoverMs === ms) return fitting;
-    return timersKeeping(config, ms, guard, turns.grouped, hasTwoTokens);
-  };
-  const best = timersWith(keepsTwoTokens);
-  const survey = await surveyNodes(session, file);
-  const earlier = hasLongConsensus(best.config) ? await earlierNodes(session, survey) : undefined;
-  await changeTimers(session, survey, earlier === undefined ? best : timersWith(true), force);
-  if (earlier === undefined) return;
-  const text = `${earlier}, so the timers survive a shorter pause than they could. Repeat this command when all nodes run ${VERSION}`;
-  printWarnings(session, `warning: ${text}\n`);
+  // Only a group is a reason to refuse. The time that is printed counts other chains, too.
+  const fitting = failoverTimers(config, ms, guard?.time, turns.all, keepsTwoTokens);
+  const timers =
+    fitting.failoverMs === ms
+      ? fitting
+      : timersKeeping(config, ms, guard, turns.grouped, keepsTwoTokens);
+  await changeTimers(session, await surveyNodes(session, file), timers, force);
 }
 
 /** Gives all nodes the timers of a new cluster. @throws CrmError */
@@ -217,18 +193,11 @@ async function setDefaultTimers(session: Session, force: boolean): Promise<void>
   const file = await listingConf(session);
   const config = configOf(file);
   const timers = defaultTimers(config);
-  const refused = "the timers were not set, and nothing was changed";
   if (leastTokenMs(config) > timersOf(timers.config).tokenMs) {
-    const text = `${refused}: join, send_join or token_retransmits_before_loss_const in ${file.path} need a token timeout of at least ${leastTokenMs(config)} ms. Remove those entries, or name a time`;
+    const text = `the timers were not set, and nothing was changed: join, send_join or token_retransmits_before_loss_const in ${file.path} need a token timeout of at least ${leastTokenMs(config)} ms. Remove those entries, or name a time`;
     throw new CrmError(text, Exit.invalidParameter);
   }
-  const survey = await surveyNodes(session, file);
-  const earlier = await earlierNodes(session, survey);
-  if (earlier !== undefined) {
-    const text = `${refused}: ${earlier}, but the timers of a new cluster need ${VERSION} on all nodes. Finish the upgrade first; "quorate protocol" lists the versions`;
-    throw new CrmError(text, Exit.unsatisfied);
-  }
-  await changeTimers(session, survey, timers, force);
+  await changeTimers(session, await surveyNodes(session, file), timers, force);
 }
 
 /** Lets the timers follow a quorum device that has come or gone. @throws CrmError */

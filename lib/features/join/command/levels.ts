@@ -20,7 +20,6 @@ export function levelRefusal(
   if (state === undefined) {
     return 'the protocol level of the cluster is not known. Try again when "quorate protocol" on a node shows it';
   }
-  if (program === undefined) return `its Quorate is too old. Upgrade Quorate on ${name}`;
   const { version, lowest, highest } = program;
   if (lowest <= state.level && state.level <= highest) return undefined;
   return `its Quorate, ${version}, speaks protocol ${rangeText(program)}, but the cluster works at level ${state.level}. ${remedy(name, highest, state)}`;

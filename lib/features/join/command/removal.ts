@@ -57,7 +57,7 @@ export function leftoverWarning(name: string, file: ConfFile): string {
   const risk =
     configOf(file).quorum?.device === undefined
       ? "If it starts, it may get a quorum of its own and run the services too"
-      : "The quorum device gives it no vote, unless that runs the original corosync-qnetd or Quorate 0.7";
+      : "The quorum device gives it no vote, unless that runs the original corosync-qnetd";
   return `${name} was not online, and still has the cluster's files and keys. ${risk}. Run "quorate remove --this-host" there`;
 }
 

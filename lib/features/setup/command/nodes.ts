@@ -13,7 +13,7 @@ import { doTask } from "./tasks.ts";
 
 /** Longer than a manager waits for a task. */
 const TASK_MS = 35_000;
-/** An older manager does not answer at all, and is then reached with ssh. */
+/** A node whose manager hangs is reached with ssh after this time. */
 const PROBE_MS = 5000;
 const TASK_LINE = "quorate join --task";
 
@@ -57,19 +57,15 @@ export async function runOn(
 
 /** Returns the answer of a host that need not be a node. @throws CrmError */
 export async function askThroughSsh(setup: Setup, login: Login, task: SetupTask): Promise<string> {
-  const ask = (one: SetupTask): Promise<ProgramResult> =>
-    setup.ssh.run(login, TASK_LINE, JSON.stringify(one));
-  const { exit, out, err } = await ask(task);
+  const { exit, out, err } = await setup.ssh.run(login, TASK_LINE, JSON.stringify(task));
   if (exit === 0) {
     setup.session.warn(err);
     return out;
   }
-  // A release without --task ends as a task with wrong arguments does, but also when it is to do nothing.
-  const isOther =
-    exit === NOT_FOUND || (exit === Exit.usage && (await ask({ do: "nothing" })).exit !== 0);
-  const why = isOther
-    ? "install this version of Quorate there"
-    : err.trim().replace(/^quorate join: /m, "");
+  const why =
+    exit === NOT_FOUND
+      ? "install this version of Quorate there"
+      : err.trim().replace(/^quorate join: /m, "");
   throw new CrmError(`${login.host}: ${why}`);
 }
 
@@ -93,7 +89,7 @@ export async function askOverRing(
     names,
     task.do === "nothing" ? PROBE_MS : TASK_MS,
   );
-  return new Map(answers.flatMap((one) => (one.isUnknown === true ? [] : [[one.node, one]])));
+  return new Map(answers.map((one) => [one.node, one]));
 }
 
 /** Returns what each node answers, or why it does not, in the order of the nodes. */

@@ -358,7 +358,7 @@ describe("a long absence", () => {
   const seconds = Array.from({ length: 7000 }, (_, i) => `op@${i + 2}`);
   const theirs = historyInText(timeline(`lost@1.5 ${seconds.join(" ")}`));
 
-  /** The other host has 0.7.0, which sends entries of all kinds. */
+  /** The other host sends entries of all kinds, so that each answer reaches its limit. */
   async function findAfter(question: object, limit: number, answers: number) {
     const ring = new MemoryRing();
     let asked = 0;

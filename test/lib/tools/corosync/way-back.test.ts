@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { parseXml } from "../../../../lib/base/xml/parse.ts";
 import { OUR_SCHEMA } from "../../../../lib/pacemaker/cib/schema.ts";
-import { cibObstacles, confObstacles, obstacles } from "../../../../lib/tools/corosync/way-back.ts";
+import { cibObstacles, confObstacles } from "../../../../lib/tools/corosync/way-back.ts";
 
 const set = (kind, name) =>
   `<${kind} id="${name}-set"><nvpair id="${name}" name="${name}" value="On"/></${kind}>`;
@@ -61,14 +61,4 @@ test.each([
   ).toEqual(
     lines.map((line) => `file:${line}: ${addition}: crm corosync edit && crm corosync push`),
   );
-});
-
-test.each([
-  [1500, []],
-  [10_000, [expect.stringContaining("crm corosync set totem.consensus 12000 &&")]],
-])("a consensus of 4500 beside token %d", async (token, found) => {
-  const text = `totem {\nversion: 2\nsecauth: off\ntoken: ${token}\nconsensus: 4500
-interface {\nbindnetaddr: 10.0.0.0\n}\n}\n`;
-  const session = { env: {}, exists: () => true, readFile: async () => Buffer.from(text) };
-  expect(await obstacles(session, parseXml("<cib><configuration/></cib>"))).toEqual(found);
 });

@@ -203,12 +203,6 @@ test.each([
   expect([host.steps.includes("apply"), host.printed]).toEqual([isChanged, printed]);
 });
 
-const running = (...versions: string[]): string =>
-  versions
-    .map((version, at) => `transient ${"abc"[at]} '#quorate=program=${version}/x/9-9 level=9'`)
-    .join(";");
-const UPGRADED = running("0.8.0", "0.8.0", "0.8.0");
-const MIXED = running("0.8.0", "0.7.0", "0.8.0");
 const timersIn = (host: ScriptedHost): string =>
   host.states.b.text
     .match(/\b(failover|token|consensus|hold|\w*timeout)\w*: \d+/g)
@@ -222,7 +216,7 @@ test.each([
 ])(
   "the default timers replace %s, and takeover-delay follows the ring again",
   async (_, lines, totem) => {
-    const host = open(`${lines};${UPGRADED}`, { totem });
+    const host = open(lines, { totem });
     const { out } = await run(host, ["default"]);
     expect(out).toMatch(/within 8.6 s:\n.*pauses for up to 4.5 s.\n$/s);
     expect([timersIn(host), host.printed]).toEqual([NEW_TIMERS, ""]);
@@ -232,42 +226,34 @@ test.each([
 );
 
 test("the default timers include those of a quorum device", async () => {
-  const host = open(UPGRADED, { quorum: DEVICE });
+  const host = open("", { quorum: DEVICE });
   expect((await run(host, ["default"])).out).toContain("within 8.6 s");
   expect(timersIn(host)).toContain("sync_timeout: 12000, timeout: 5000");
 });
 
-test.each([
-  [MIXED, "", /^113: .*b runs 0.7.0, but the timers of a new cluster need .* Finish the upgrade/],
-  [running("0.8.0", "0.8.0"), "", /^113: .*c does not report its version/],
-  [UPGRADED, "join: 1000", /^2: .*need a token timeout of at least 2000 ms/],
-])("the default timers are refused even by force: %#", async (lines, totem, end) => {
-  const host = open(lines, { totem });
-  expect(await endOf(run(host, ["default"], true))).toMatch(end);
+test("the default timers are refused even by force if other entries do not fit them", async () => {
+  const host = open("", { totem: "join: 1000" });
+  expect(await endOf(run(host, ["default"], true))).toMatch(
+    /^2: .*need a token timeout of at least 2000 ms/,
+  );
   expect(host.steps).toEqual([]);
 });
 
 test("the default timers cut no long takeover-delay unasked", async () => {
-  const host = open(`set takeover-delay=60s; ${UPGRADED}`);
+  const host = open("set takeover-delay=60s");
   expect(await endOf(run(host, ["default"]))).toContain("takeover-delay is cut from 60s to 2.125s");
   expect(host.steps).toEqual([]);
 });
 
-test.each([
-  [UPGRADED, "consensus: 16890", /^$/],
-  [MIXED, "consensus: 13960", /^warning: b runs 0.7.0, so .* Repeat this command/],
-])(
-  "a long time gets a long consensus only without release 0.7.0: %#",
-  async (lines, entry, printed) => {
-    const host = open(lines);
-    await run(host, ["30s"]);
-    expect(timersIn(host)).toContain(entry);
-    expect(host.printed).toMatch(printed);
-  },
-);
+test("a long time gets a long consensus", async () => {
+  const host = open();
+  await run(host, ["30s"]);
+  expect(timersIn(host)).toContain("consensus: 16890");
+  expect(host.printed).toBe("");
+});
 
 test("beside watchdogs, much longer timers become the default in steps", async () => {
-  const host = open(`${GUARDED}; ${UPGRADED}`, { totem: "token: 10000" });
+  const host = open(GUARDED, { totem: "token: 10000" });
   await run(host, ["default"]);
   expect(host.steps.filter((step) => step === "reload").length).toBeGreaterThan(1);
   expect(timersIn(host)).toBe(NEW_TIMERS);

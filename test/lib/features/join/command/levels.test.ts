@@ -6,11 +6,7 @@ const speaking = (lowest: number) => ({
   lowest,
   highest: lowest + 1,
 });
-const request = (lowest?: number) => ({
-  name: "new",
-  force: true,
-  ...(lowest && { program: speaking(lowest) }),
-});
+const request = (lowest: number) => ({ name: "new", force: true, program: speaking(lowest) });
 const at = (level: number) => ({ level, programs: new Map([["member", speaking(6)]]) });
 
 test.each([
@@ -23,7 +19,6 @@ test.each([
 });
 
 test.each([
-  [undefined, 7, /is too old. Upgrade Quorate on new$/],
   [5, 7, /levels 5 to 6, .* "quorate protocol lower 6"/],
   [4, 6, /levels 4 to 5, .* Upgrade Quorate on new$/],
   [7, 6, /levels 7 to 8, .* at level 6. Install the nodes' version/],

@@ -15,9 +15,10 @@ clone led p1 meta promotable=true resource-stickiness=100
 location lead led rule role=Promoted 10: defined #uname
 location first led role=Promoted 20: server7`;
 
-/** Ends a maintenance after which each action of `id` ends with `rc` on that node, and does nothing. */
-function maintain(text: string, id: string, node: number, rc: number): Stage {
-  const stage = Stage.open(`${DEVICE}\n${text}`);
+const open = (text: string) => Stage.open(`${DEVICE}\n${text}`);
+
+/** Begins a maintenance in which each action of `id` ends with `rc` on that node, and does nothing. Ends it after `meanwhile`. */
+function maintain(stage: Stage, id: string, node: number, rc: number, meanwhile = () => {}): Stage {
   const { agents } = stage.world;
   stage.configure("property maintenance-mode=true");
   stage.pass(3);
@@ -27,6 +28,7 @@ function maintain(text: string, id: string, node: number, rc: number): Stage {
     agents.broken.has(`${node} ${resource} ${action}`)
       ? rc
       : usual;
+  meanwhile();
   stage.configure("property maintenance-mode=false");
   stage.pass(35);
   return stage;
@@ -35,17 +37,46 @@ function maintain(text: string, id: string, node: number, rc: number): Stage {
 const fenced = ({ world }: Stage) => world.power.calls.map(({ target }) => target);
 
 test.each([5, 2])("with exit code %d, its node is fenced before it starts elsewhere", (rc) => {
-  const stage = maintain(DB, "db", 7, rc);
+  const stage = maintain(open(DB), "db", 7, rc);
   expect(fenced(stage)).toEqual(["server7"]);
   expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
 });
 
+test("so is the node to which it has migrated", () => {
+  const stage = open(DB.replace("meta", "meta allow-migrate=true"));
+  stage.configure("location home db 1000: server8");
+  stage.pass(10);
+  maintain(stage, "db", 8, 5);
+  expect(fenced(stage)).toEqual(["server8"]);
+  expect(stage.hostsOf("db")).toMatch(/^server[67]$/);
+});
+
 test("a replica is not forgotten", () => {
-  const stage = maintain(REPLICAS, "p1", 8, 5);
+  const stage = maintain(open(REPLICAS), "p1", 8, 5);
   expect([fenced(stage), stage.hostsOf("p1")]).toEqual([["server8"], "server6 server7"]);
 });
 
 test("a passive node without the software is left alone", () => {
-  const stage = maintain(DB, "db", 8, 5);
+  const stage = maintain(open(DB), "db", 8, 5);
   expect([fenced(stage), stage.hostsOf("db")]).toEqual([[], "server7"]);
+});
+
+/** Returns the cluster after a clean-up on server7 during the maintenance. */
+function cleanedUp(isStoppedByHand: boolean): Stage {
+  const stage = open(DB);
+  return maintain(stage, "db", 7, 5, () => {
+    if (isStoppedByHand) stage.world.agents.die(stage.world.now, 7, "db");
+    stage.workload.cleanUp(stage.node("server6"), { name: "server7" }, "db");
+    stage.pass(5);
+  });
+}
+
+test("a node on which it was stopped by hand and refreshed is not fenced", () => {
+  const stage = cleanedUp(true);
+  expect(fenced(stage)).toEqual([]);
+  expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
+});
+
+test.failing("A first probe takes missing software for a stopped service", () => {
+  expect(cleanedUp(false).hostsOf("db")).toMatch(/^server\d$/);
 });

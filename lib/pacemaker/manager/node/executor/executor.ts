@@ -188,6 +188,7 @@ export class Executor {
       command.nextProbe = probeWith(command.operation, other);
     command.isDone = isDone;
     command.replaced = history && lastResult(history);
+    command.wasDown = history && isKnownDown(history);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);
     } else if (operation.operation !== "monitor" && operation.operation !== "notify") {

@@ -16,12 +16,13 @@ import { chosenSteps, commandLine, packagesOf, refuse, runSteps } from "./suite/
 import { ROOT } from "./suite/stages.ts";
 import type { Step } from "./suite/step.ts";
 
-const USAGE = `usage: .ci/release [--turns [--minutes N]] [--status] [--full] [WORD…]
+const USAGE = `usage: .ci/release [--turns [--minutes N]] [--full] [WORD…]
+       .ci/release --status [--full]
 Runs the gate of a release on this commit, as root. A second call runs only what has not passed on it.
 The results are in ${RESULTS_FILE}. Commit that file, so that another clone goes on from it.
   --turns      run the other steps instead: those that have not passed since the latest release
   --minutes N  go on with those whose result is oldest, and begin no step after N minutes
-  WORD         run the steps with this word in their name instead
+  WORD         run the steps with this word in their name instead, even if they have passed
   --status     only print the table; the exit code is 0 if this commit can be released
   --full       repeat the scenes in every combination, which takes many hours and has results of its own`;
 
@@ -38,6 +39,8 @@ const hasBudget = values.minutes !== undefined;
 const minutes = Number(values.minutes ?? Infinity);
 if (hasBudget && !(values.turns && minutes > 0))
   refuse(`--minutes needs --turns, and a number above 0.\n${USAGE}`, 64);
+if (values.status && (values.turns || words.length > 0))
+  refuse(`--status judges all steps, so it takes no word and no --turns.\n${USAGE}`, 64);
 
 const store = values.full ? "release-full" : "release";
 
@@ -60,9 +63,13 @@ const table = (): string => results.table(words.length > 0 ? chosen : steps);
 const whyStop = (): string | undefined =>
   performance.now() > minutes * 60_000 ? "the time is over" : results.whyVoid();
 
+let hasDropped = false;
+
 function onResult(step: Step, result: Result): void {
   const why = results.keep(step, result);
-  if (why !== undefined) console.log(`${step.name}: its result is dropped, because ${why}`);
+  if (why === undefined) return;
+  console.log(`${step.name}: its result is dropped, because ${why}`);
+  hasDropped = true;
 }
 
 if (values.status) console.log(table());
@@ -74,8 +81,8 @@ else {
   requireCases();
   if (!lockFile(openSync(LOCK, "w")))
     refuse("Another call of .ci/release is running on this machine. Wait for its end.", 2);
-  const repeats = hasBudget || words.length > 0;
-  const due = results.due(chosen).filter((step) => repeats || !results.hasPassed(step));
+  const isWorthIt = (step: Step): boolean => hasBudget || !results.hasPassed(step);
+  const due = words.length > 0 ? chosen : results.due(chosen).filter(isWorthIt);
   await requirePackages(packagesOf(due));
   await runSteps(due, store, { whyStop, onResult }, table);
 }
@@ -85,4 +92,4 @@ const isFine = (step: Step): boolean =>
 const hasBuilt = (step: Step): boolean =>
   step.needs === undefined ||
   (results.resultOf(step.needs)?.verdict !== "FAILED" && hasBuilt(step.needs));
-process.exit(chosen.every((step) => isFine(step) && hasBuilt(step)) ? 0 : 1);
+process.exit(!hasDropped && chosen.every((step) => isFine(step) && hasBuilt(step)) ? 0 : 1);

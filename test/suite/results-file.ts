@@ -1,4 +1,4 @@
-/** The file with the latest result of each step of a release: a table in Markdown, sorted by step so that git can merge two versions. */
+/** The file with the latest result of each step of a release: a table in Markdown. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Result } from "./routine.ts";
@@ -20,7 +20,7 @@ export function readRows(file: string, release: string): ReadonlyMap<string, Row
   const rows = new Map<string, Row>();
   if (!existsSync(file)) return rows;
   const refuse = (at: number, why: string): never => {
-    throw new Error(`${file}:${at + 1}: ${why}. Correct the line, or take the file from git.`);
+    throw new Error(`${file}:${at + 1}: ${why}. Correct or remove the line.`);
   };
   const [title = "", ...lines] = readFileSync(file, "utf8")
     .trim()
@@ -30,7 +30,8 @@ export function readRows(file: string, release: string): ReadonlyMap<string, Row
     if (["", NOTE, ...HEAD].includes(line)) continue;
     const [, step, commit, verdict, minutes] =
       ROW.exec(line) ?? refuse(at + 1, `this is no row such as ${HEAD[0]}`);
-    if (rows.has(step)) refuse(at + 1, `the step "${step}" has two rows`);
+    // A merge can leave two rows of a step (.gitattributes).
+    if (rows.has(step) && verdict === "passed") continue;
     rows.set(step, { step, commit, verdict: verdict as Row["verdict"], minutes: Number(minutes) });
   }
   return since === release ? rows : new Map();

@@ -1,6 +1,14 @@
 /** `.ci/release`: it leaves out no test and no scene, and shows nothing as passed that has not passed on a commit that counts. */
 import { afterAll, describe, expect, test } from "bun:test";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { VERSION } from "../../lib/base/version.ts";
@@ -117,6 +125,11 @@ test("pairs and sequences have the timers of a new cluster, and the single event
   expect(searches.map(timersOf)).toEqual([["new"], ["new"], ["new", "old"]]);
 });
 
+test.each(["--turns", "guide"])("--status judges all steps, so it refuses %s", (word) => {
+  const argv = [process.execPath, "test/release.ts", "--status", word];
+  expect(Bun.spawnSync(argv, { cwd: ROOT }).exitCode).toBe(64);
+});
+
 test("there are five scripts of tests, and no other program of tests", () => {
   const names = Object.keys(scripts).filter((name) => name.startsWith("test"));
   expect(names).toEqual(["test", "test:all", "test:sim", "test:hosts", "test:search"]);
@@ -125,6 +138,8 @@ test("there are five scripts of tests, and no other program of tests", () => {
 
 const folder = mkdtempSync(join(tmpdir(), "routine-"));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+const AUTHOR = ["-c", "user.name=a", "-c", "user.email=a@example.org"];
 
 /** A checkout with a release and one commit after it. Its steps note their names when they start. */
 function setting() {
@@ -137,7 +152,7 @@ function setting() {
   function commit(path?: string): string {
     if (path !== undefined) writeFileSync(join(root, path), String(commits++));
     git(root, "add", "--all");
-    git(root, "-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-m", "change");
+    git(root, ...AUTHOR, "commit", "-m", "change");
     return git(root, "rev-parse", "--short=8", "HEAD");
   }
   const history = { release: commit("code"), first: commit("code") };
@@ -255,10 +270,27 @@ describe.skipIf(hasNoGit)("results", () => {
     expect((await call([a, b, failing, c])).ran).toEqual(["c", "f", "b", "a"]);
   });
 
+  test("of two clones are merged, and a failure outweighs a pass", async () => {
+    const { own, root, commit, step, open, call } = setting();
+    copyFileSync(join(ROOT, ".gitattributes"), join(root, ".gitattributes"));
+    const [a, b, c, d] = ["a", "b", "c", "d"].map((name) => step(name, "", IN_TURNS));
+    commit();
+    await call([a]);
+    commit();
+    const clone = join(own, "clone");
+    git(own, "clone", root, clone);
+    await call([b, step("d", "false", IN_TURNS)]);
+    commit();
+    await call([c, d], { clone });
+    git(clone, ...AUTHOR, "commit", "--all", "-m", "results");
+    git(root, ...AUTHOR, "pull", "--no-rebase", "--no-edit", clone);
+    const verdicts = [a, b, c, d].map((one) => open().resultOf(one).verdict);
+    expect(verdicts).toEqual(["passed", "passed", "passed", "FAILED"]);
+  });
+
   test.each([
     ["Windows line ends", (text) => text.replaceAll("\n", "\r\n"), undefined],
     ["a conflict", (text) => `${text}<<<<<<< HEAD\n`, /results.md:8: this is no row/],
-    ["both sides of a merge", (text) => `${text}| t | 1234567 | FAILED | 1.0 |`, /:8: .* two rows/],
     ["nothing", () => "", /results.md:1: this is not the title/],
   ])("in a file with %s are read, or the line is named", async (_, edit, error) => {
     const { root, step, open, call } = setting();

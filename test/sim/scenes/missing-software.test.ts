@@ -42,7 +42,7 @@ test.each([5, 2])("with exit code %d, its node is fenced before it starts elsewh
   expect(stage.hostsOf("db")).toMatch(/^server[68]$/);
 });
 
-test("so is the node to which it has migrated", () => {
+test("the node to which it has migrated is fenced too", () => {
   const stage = open(DB.replace("meta", "meta allow-migrate=true"));
   stage.configure("location home db 1000: server8");
   stage.pass(10);
@@ -59,6 +59,22 @@ test("a replica is not forgotten", () => {
 test("a passive node without the software is left alone", () => {
   const stage = maintain(open(DB), "db", 8, 5);
   expect([fenced(stage), stage.hostsOf("db")]).toEqual([[], "server7"]);
+});
+
+test("a passive node on which the monitor of the stopped service has failed is left alone", () => {
+  const stage = open(DB.replace("2s", "2s op monitor interval=3s role=Stopped on-fail=ignore"));
+  maintain(stage, "db", 8, 5);
+  maintain(stage, "db", 8, 5);
+  expect([fenced(stage), stage.hostsOf("db")]).toEqual([[], "server7"]);
+});
+
+test("a copy that is found elsewhere does not prove that the old one has stopped", () => {
+  const stage = open(DB);
+  maintain(stage, "db", 7, 5, () => {
+    stage.world.agents.die(stage.world.now, 7, "db");
+    stage.world.agents.startByHand(8, "db");
+  });
+  expect(fenced(stage)).toEqual(["server7"]);
 });
 
 /** Returns the cluster after a clean-up on server7 during the maintenance. */

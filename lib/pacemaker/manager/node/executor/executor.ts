@@ -51,7 +51,7 @@ import { fallOf } from "./misses.ts";
 import { announcesOwnEnd, hasJustStopped, overtake, STOPPING_OPERATIONS } from "./overtaking.ts";
 import { type ExecutorPort, type JobEnd, timerOf } from "./port.ts";
 import { RecurringOperations } from "./recurring.ts";
-import { lastResult, withHistoryKept } from "./repeated-probes.ts";
+import { lastResult, wasActive, withHistoryKept } from "./repeated-probes.ts";
 import {
   type ExecutorCommand,
   isAwaited,
@@ -188,7 +188,7 @@ export class Executor {
       command.nextProbe = probeWith(command.operation, other);
     command.isDone = isDone;
     command.replaced = history && lastResult(history);
-    command.wasDown = history && isKnownDown(history);
+    command.wasActive = history && wasActive(history);
     if (operation.intervalMs > 0) {
       this.recurring.add(resource, command);
     } else if (operation.operation !== "monitor" && operation.operation !== "notify") {

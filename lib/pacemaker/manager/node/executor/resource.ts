@@ -29,8 +29,8 @@ export interface ExecutorCommand {
   readonly firstProbe?: { readonly operation: AgentOperation; readonly outcome: Outcome };
   /** Of a probe: the history with only the entry that it has replaced. */
   replaced?: XmlElement | undefined;
-  /** Of a probe: the whole history has proved a stop. That entry alone can be older than a migration to this node. */
-  wasDown?: boolean | undefined;
+  /** Of a probe: the history had the resource running. That entry alone can be older than a migration to this node. */
+  wasActive?: boolean | undefined;
   /** Of a stop: it has crossed the result of the last one, and needs no agent. */
   isDone?: boolean;
   readonly queuedAt: Millis;

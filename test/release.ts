@@ -37,8 +37,8 @@ const { values, positionals: words } = commandLine(USAGE, {
 });
 const hasBudget = values.minutes !== undefined;
 const minutes = Number(values.minutes ?? Infinity);
-if (hasBudget && !(values.turns && minutes > 0))
-  refuse(`--minutes needs --turns, and a number above 0.\n${USAGE}`, 64);
+if (hasBudget && !(values.turns && minutes > 0 && words.length === 0))
+  refuse(`--minutes needs --turns and a number above 0, and takes no word.\n${USAGE}`, 64);
 if (values.status && (values.turns || words.length > 0))
   refuse(`--status judges all steps, so it takes no word and no --turns.\n${USAGE}`, 64);
 

@@ -25,13 +25,19 @@ function commitOf(root: string): string | undefined {
 const hasCodeOf = (root: string, commit: string): boolean =>
   Bun.spawnSync(["git", "diff", "--quiet", commit, "HEAD", ...CODE], { cwd: root }).success;
 
+const isPartOf = (root: string, commit: string, release: string): boolean =>
+  Bun.spawnSync(["git", "merge-base", "--is-ancestor", commit, release], { cwd: root }).success;
+
 export class Results {
   /** That of the checkout when this call began. A tree with changes has none, and so gets no results. */
   readonly commit: string | undefined;
   private rows: ReadonlyMap<string, Row>;
   private readonly file: string;
   /** The commits of rows that have the code of this checkout. */
-  private readonly current: ReadonlySet<string | undefined>;
+  private readonly current: ReadonlySet<string>;
+
+  /** Those of rows from before the latest release, which a merge can bring back. */
+  private readonly outdated: ReadonlySet<string>;
 
   /** @param release the name of the latest one. @throws Error if the file is damaged */
   constructor(
@@ -43,6 +49,7 @@ export class Results {
     this.file = join(root, file);
     this.rows = readRows(this.file, release);
     const commits = [...new Set(this.rows.values().map(({ commit }) => commit))];
+    this.outdated = new Set(commits.filter((one) => isPartOf(root, one, release)));
     this.current = new Set(
       this.commit && [this.commit, ...commits.filter((one) => hasCodeOf(root, one))],
     );
@@ -66,7 +73,8 @@ export class Results {
   /** A row of the turns counts until the next release, and one of the gate for as long as the code stays the same. */
   resultOf({ name, isGate }: Step): Row | undefined {
     const row = this.rows.get(name);
-    return !isGate || this.current.has(row?.commit) ? row : undefined;
+    if (row === undefined || this.outdated.has(row.commit)) return undefined;
+    return !isGate || this.current.has(row.commit) ? row : undefined;
   }
 
   hasPassed(step: Step): boolean {

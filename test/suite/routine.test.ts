@@ -208,7 +208,7 @@ describe.skipIf(hasNoGit)("results", () => {
   });
 
   test("of the turns outlive their commit, which the table names, but not a release", async () => {
-    const { history, commit, step, open, call } = setting();
+    const { root, history, commit, step, open, call } = setting();
     const steps = [step("t", "", IN_TURNS), step("g")];
     await call(steps);
     const second = commit("code");
@@ -226,7 +226,11 @@ describe.skipIf(hasNoGit)("results", () => {
       `The gate: 0 of 1 steps have passed on ${second}.`,
       "The turns: 1 of 1 steps have passed since the latest release.",
     ]);
+    const [file, before] = [join(root, RESULTS_FILE), history.release];
     history.release = history.first;
+    expect(open().hasPassed(steps[0])).toBe(false);
+    // As after a merge with a clone that has begun the new file.
+    writeFileSync(file, readFileSync(file, "utf8").replace(before, history.release));
     expect(open().hasPassed(steps[0])).toBe(false);
   });
 

@@ -11,7 +11,7 @@ import { type Facts, fixture } from "./facts.ts";
 import { observeIds } from "./ids.ts";
 import { observeInvocations, SAMPLE } from "./invocations.ts";
 import { observeAgentFiles, recordStates } from "./states.ts";
-import { observeStored, packStored } from "./stored.ts";
+import { ENCRYPTIONS, observeStored, packEncrypted, packStored } from "./stored.ts";
 import { observeTables } from "./tables.ts";
 import { recordTroubles } from "./troubles.ts";
 
@@ -52,6 +52,12 @@ await recordPause();
 await recordStates(tree, path("states"));
 await recordTroubles(tree, path("troubles"));
 (await observeAgentFiles(tree)).write(path("agent-files.txt"));
+
+await withLab(1, async (lab) => {
+  await install(lab, lab.hosts[0], program);
+  for (const [name, entry] of Object.entries(ENCRYPTIONS))
+    writeFileSync(path(name), await packEncrypted(lab, entry));
+});
 
 const answers: Facts[] = [];
 for (let run = 0; run < RUNS; run++) {

@@ -42,6 +42,33 @@ export async function recordStates(tree: string, folder: string): Promise<void> 
   if (typeof note === "string") throw new Error(note);
   writeFileSync(join(folder, "corosync.conf.change"), JSON.stringify(note));
   await recordTurns(tree, folder);
+  await recordServices(tree, join(folder, "services"));
+}
+
+/** Its agent is only on lab hosts, so a simulated cluster must have it from the start. */
+export const FENCE = "primitive power stonith:fence_lab op monitor interval=60s";
+/** These services have each word of the statement `service` between them, and two have no address. */
+const SERVICES = `property stonith-enabled=true
+${FENCE}
+# The shop.
+service www address=192.0.2.10/24 address=2001:db8::10 interface=eth0 unit=php unit=nginx check=https://127.0.0.1/ check-status=204 check-host=shop.example check-ca=/etc/ca.pem hook=/bin/claim stateless accept-split without-quorum everywhere
+service worker unit=worker check=https://127.0.0.1:8443/ check-insecure
+service nightly unit=nightly.timer
+location home www 50: server8
+`;
+
+/** Writes the export of a cluster with these services, and its configuration. */
+async function recordServices(tree: string, folder: string): Promise<void> {
+  const { serviceCluster } = await loaderOf(tree)("test/lib/features/service/command/cluster");
+  const host = serviceCluster([FENCE]);
+  // The audit of copies knows clones only by the names that scenes give them.
+  host.stage.world.agents.watch.started = () => {};
+  const { exit, err } = await host.type("apply --yes --force -", SERVICES);
+  if (exit !== 0) throw new Error(err);
+  const configuration = await host.type("cibadmin --query --scope configuration");
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "export.crm"), (await host.type("export")).out);
+  writeFileSync(join(folder, "configuration.xml"), configuration.out);
 }
 
 /** Writes the CIB while server6 has its turn and server7 waits, the note of server7 for its next manager, and where the guard of a unit is. */

@@ -18,12 +18,40 @@ const PLACES = [
 ];
 const CIBS = "/var/lib/pacemaker/cib";
 
+async function pack(lab: Lab, places: readonly string[]): Promise<Buffer> {
+  const line = `tar -cz --sort=name $(ls -d ${places.join(" ")} 2> /dev/null) | base64`;
+  return Buffer.from(await lab.must(HOST, line), "base64");
+}
+
+export async function unpack(lab: Lab, archive: Buffer): Promise<void> {
+  const unpacked = await lab.sh(HOST, "base64 -d | tar -xz -C /", archive.toString("base64"));
+  if (unpacked.exit !== 0) throw new Error(unpacked.text);
+}
+
 /** Stops the cluster that `live` has started, and returns the files of one node as an archive. */
 export async function packStored(lab: Lab): Promise<Buffer> {
   await lab.must(HOST, `rm -f /etc/default/sbd; cat ${DISK} > ${IMAGE}`);
   await Promise.all(lab.hosts.map((host) => lab.must(host, "service corosync stop")));
-  const pack = `tar -cz --sort=name $(ls -d ${PLACES.join(" ")} 2> /dev/null) | base64`;
-  return Buffer.from(await lab.must(HOST, pack), "base64");
+  return await pack(lab, PLACES);
+}
+
+/** The two ways in which a file of corosync 1 encrypts its ring, by the names of their fixtures. Each leaves another mark on the disk. */
+export const ENCRYPTIONS = {
+  "encrypted-by-default.tar.gz": "",
+  "encrypted-by-secauth.tar.gz": "secauth: on",
+};
+
+/** Runs corosync with such a file for the first time, and returns its files as an archive. */
+export async function packEncrypted(lab: Lab, entry: string): Promise<Buffer> {
+  const totem = `version: 2\nnodeid: 6\n${entry}\ninterface {\nbindnetaddr: 172.25.12.0\n}`;
+  await lab.must(
+    HOST,
+    `rm -f /var/lib/corosync/*; echo 'totem {\n${totem}\n}' > /etc/corosync/corosync.conf
+    service corosync start`,
+  );
+  await succeeds(lab, "corosync-cmapctl runtime.members.6.status | grep joined");
+  await lab.must(HOST, "service corosync stop");
+  return await pack(lab, ["/etc/corosync", "/var/lib/corosync"]);
 }
 
 /** Commands that print what was stored. Each line that a release has printed must be printed again. */
@@ -79,8 +107,7 @@ export async function observeRunning(lab: Lab): Promise<Facts> {
 
 /** Starts a fresh host with the files in an archive, and asks it for all of them. */
 export async function observeStored(lab: Lab, archive: Buffer): Promise<Facts> {
-  const unpacked = await lab.sh(HOST, "base64 -d | tar -xz -C /", archive.toString("base64"));
-  if (unpacked.exit !== 0) throw new Error(unpacked.text);
+  await unpack(lab, archive);
   await lab.must(
     HOST,
     `${KEEP_HISTORY}; od -An -tu8 /var/lib/corosync/ringid_6 > /root/ring

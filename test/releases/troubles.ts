@@ -84,6 +84,13 @@ async function recordSilence(tree: string, folder: string): Promise<void> {
   writeFileSync(join(folder, "shop%20monitor.json"), JSON.stringify(evidence));
 }
 
+/** Returns the history of server6 as its file has it. */
+const historyOf = (stage): string =>
+  stage
+    .recorded("server6")
+    .map((entry) => `${JSON.stringify(entry)}\n`)
+    .join("");
+
 /** Writes the history of server6 after a probe on server7 has found a second copy of `web`. */
 async function recordSecondCopy(tree: string, folder: string): Promise<void> {
   const { Stage } = await loaderOf(tree)("test/sim/scenes/stage");
@@ -96,13 +103,12 @@ location home web 100: server6`);
   stage.world.agents.startByHand(other.id, "web");
   stage.workload.cleanUp(other, other, "web");
   stage.pass(10);
-  const lines = stage.recorded("server6").map((entry) => `${JSON.stringify(entry)}\n`);
-  writeFileSync(join(folder, "history.jsonl"), lines.join(""));
+  writeFileSync(join(folder, "history.jsonl"), historyOf(stage));
 }
 
 /** Writes the result of a standby check that could not look at server7, where the one before it has found an error. */
 async function recordStandbyResult(tree: string, folder: string): Promise<void> {
-  const { withEarlier } = await loaderOf(tree)("lib/control/command/standby-result");
+  const { withEarlier } = await loaderOf(tree)("lib/diagnosis/command/standby-result");
   const result = (at: number, id: string, level: string): object => ({
     at,
     findings: [{ id, level, resource: "web", node: "server7" }],
@@ -129,6 +135,77 @@ async function recordMigration(tree: string, folder: string): Promise<void> {
   writeFileSync(join(folder, "migration/quorate.claims"), claims);
 }
 
+/**
+ * Writes the records of server6 and the CIB while the stop of a timer waits for its job on server7. Before that, the job has outlasted a
+ * stop on server6.
+ */
+async function recordTimer(tree: string, folder: string): Promise<void> {
+  const old = loaderOf(tree);
+  const { DEVICE, Stage } = await old("test/sim/scenes/stage");
+  const { CIB_FOLDER } = await old("lib/simulator/disk");
+  const stage = Stage.open(DEVICE, { hasSystemd: true });
+  const timer = { periodMs: 200_000, jobMs: 150_000, isPersistent: true };
+  for (const { systemd } of stage.world.nodes)
+    systemd.timers.definitions.set("nightly.timer", timer);
+  stage.configure(`primitive nightly systemd:nightly.timer op monitor interval=10s op stop timeout=100s
+location home nightly 100: server6
+location next nightly 50: server7`);
+  for (const sim of [stage.node("server6"), stage.node("server7")]) {
+    stage.until("the job begins", () => sim.systemd.timers.runs.length > 0, 300);
+    stage.workload.standby(sim, sim, true);
+    stage.pass(20);
+  }
+  const records = stage.node("server6").disk.read(`${CIB_FOLDER}/quorate.timers`);
+  writeFileSync(join(folder, "quorate.timers"), records);
+  writeFileSync(join(folder, "waiting-job.xml"), writeXml(stage.view("server6").doc.root));
+}
+
+/** Writes the history of server6 after the loss of server8, whose round a suspended manager has delayed. */
+async function recordLateLoss(tree: string, folder: string): Promise<void> {
+  const { Stage } = await loaderOf(tree)("test/sim/scenes/stage");
+  const stage = Stage.open("property stonith-enabled=false");
+  stage.world.crash(stage.node("server8"));
+  stage.world.stall(stage.node("server7"), 12_000);
+  stage.pass(30);
+  writeFileSync(join(folder, "late-loss.jsonl"), historyOf(stage));
+}
+
+/** Writes the files of the manager of server6 in the middle of `quorate service move`, as a power cut leaves them. */
+async function recordInterruptedMove(tree: string, folder: string): Promise<void> {
+  const old = loaderOf(tree);
+  const { serviceCluster } = await old("test/lib/features/service/command/cluster");
+  const { CIB_FOLDER } = await old("lib/simulator/disk");
+  const host = serviceCluster(["property stonith-enabled=false"], { nodes: 2 });
+  await host.type("service add www --unit worker --stateless --force");
+  mkdirSync(join(folder, "move"), { recursive: true });
+  host.during("start www-service", () => {
+    for (const [path, data] of host.stage.node("server6").disk.filesIn(CIB_FOLDER)) {
+      if (!/\.raw/.test(path)) writeFileSync(join(folder, "move", basename(path)), data);
+    }
+  });
+  await host.type("service move www");
+}
+
+/** The quorum device's lists after the node 2 was removed from a cluster, and the node 3 was added. */
+export const NODE_LISTS = new Map([
+  ["web", { nodes: [1, 3], version: 5n, addedAfter: new Map([[3, 4n]]) }],
+]);
+
+async function recordNodeLists(tree: string, folder: string): Promise<void> {
+  const { NodeListsStore } = await loaderOf(tree)("lib/qdevice/server/system/node-lists-store");
+  new NodeListsStore(join(folder, "clusters.json"), console.error).write(NODE_LISTS);
+}
+
+/** Writes the secrets of a host after one was replaced, and another one deleted. */
+async function recordFormerSecrets(tree: string, folder: string): Promise<void> {
+  const { writeSecret, deleteSecret } = await loaderOf(tree)("lib/host/secrets");
+  const secrets = join(folder, "secrets");
+  rmSync(secrets, { recursive: true, force: true });
+  for (const value of ["replaced", "present"]) writeSecret("db", "pin", value, secrets, 1000);
+  writeSecret("web", "pin", "deleted", secrets);
+  deleteSecret("web", "pin", secrets);
+}
+
 const RECORDERS = [
   recordEvidence,
   recordTakeover,
@@ -138,6 +215,11 @@ const RECORDERS = [
   recordSecondCopy,
   recordStandbyResult,
   recordMigration,
+  recordTimer,
+  recordLateLoss,
+  recordInterruptedMove,
+  recordNodeLists,
+  recordFormerSecrets,
 ];
 
 /** Writes these files of the release in `tree`. */

@@ -1,0 +1,1 @@
+a400fc54fa09051dda697acff5add96f

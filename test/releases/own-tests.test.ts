@@ -1,18 +1,12 @@
 /** `npm run test:hosts -- compat:` finds a break with the latest release's own tests, and holds the list of corrections to the truth. */
-import { afterAll, describe, expect, test } from "bun:test";
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { shellQuote } from "../../lib/base/shell-quote.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { isReleaseMissing, LATEST_RELEASE, releaseDirectory } from "./build.ts";
-import { layTree, partsOf, problemsIn, runPart } from "./own-tests.ts";
+import { filesOf, layTree, problemsIn, runFile } from "./own-tests.ts";
 
 test.each([
   ["passed", [], []],
@@ -30,46 +24,51 @@ test.each([
 });
 
 describe.skipIf(isReleaseMissing("breaks that are planted"))("the latest release's tests", () => {
-  const folder = mkdtempSync(join(tmpdir(), "own-tests-"));
-  afterAll(() => rmSync(folder, { recursive: true }));
-  const FILE = "lib/tools/cib/cibadmin.test.ts";
+  /** It runs the built program, but needs no hosts. */
+  const FILE = "e2e/terminal.test.ts";
+  let tree: string;
+  beforeAll(() => {
+    tree = mkdtempSync(join(tmpdir(), "own-tests-"));
+    layTree(releaseDirectory(LATEST_RELEASE), tree);
+  }, COMPUTING_LIMIT_MS);
+  afterAll(() => rmSync(tree, { recursive: true }));
+
+  async function problemsOf(file: string, titles?: string): Promise<readonly string[]> {
+    const { results } = await runFile(tree, file, mkdtempSync(join(tree, "run-")), titles);
+    return problemsIn(results, []);
+  }
+
+  test("are found by their names, and by what they import", () => {
+    const files = filesOf(releaseDirectory(LATEST_RELEASE));
+    expect(files).toEqual(
+      expect.arrayContaining([FILE, "e2e/readme.test.ts", "long/guide.test.ts"]),
+    );
+    expect(files).not.toContain("e2e/upgrade.test.ts");
+  });
 
   test(
-    "are found by what they import",
-    () => {
-      const files = partsOf(releaseDirectory(LATEST_RELEASE)).flatMap((part) => part.files);
-      const wanted = [
-        FILE,
-        "lib/shell/levels/node.test.ts",
-        "e2e/readme.test.ts",
-        "long/guide.test.ts",
-      ];
-      expect(files).toEqual(expect.arrayContaining(wanted));
-      expect(files).not.toContain("lib/corosync/quorum/tally.test.ts");
-    },
-    COMPUTING_LIMIT_MS,
-  );
-
-  test(
-    "notice another exit code of today's program, a file that does not load, and a crash",
+    "notice another exit code of today's program",
     async () => {
-      const tree = join(folder, "tree");
-      mkdirSync(tree);
-      layTree(releaseDirectory(LATEST_RELEASE), tree);
-      const problems = async (name: string) => {
-        const part = { name, files: [FILE], isOnHosts: false };
-        return problemsIn((await runPart(tree, part, join(folder, name))).results, []);
-      };
-      expect(await problems("sound")).toEqual([]);
-      const exits = join(tree, "lib/base/exit.ts");
-      writeFileSync(exits, readFileSync(exits, "utf8").replace("usage: 64", "usage: 2"));
-      expect(await problems("changed")).toContainEqual(expect.stringMatching(/^BREAK: .*: --/));
-      const outside = [`BREAK: ${FILE}: (outside of its tests)`];
-      writeFileSync(exits, "export {};");
-      expect(await problems("unloadable")).toEqual(outside);
-      appendFileSync(exits, "export const Exit = process.exit(0);");
-      expect(await problems("ended")).toEqual(outside);
+      const title = "users' text is neither markup nor a format";
+      expect(await problemsOf(FILE, title)).toEqual([]);
+      const program = join(tree, "dist/quorate");
+      const moved = join(mkdtempSync(join(tree, "dist-")), "quorate");
+      renameSync(program, moved);
+      const script = `#!/bin/sh\n${shellQuote(moved)} "$@"\nexit $(($? == 64 ? 2 : $?))\n`;
+      writeFileSync(program, script, { mode: 0o755 });
+      expect(await problemsOf(FILE, title)).toEqual([
+        expect.stringContaining(`BREAK: ${FILE}: ${title}`),
+      ]);
     },
     COMPUTING_LIMIT_MS,
   );
+
+  test.each([
+    ["does not load", 'import "./missing.ts";'],
+    ["ends its process", "process.exit(0);"],
+  ])("count as broken if their file %s", async (_, text) => {
+    const file = "planted.test.ts";
+    writeFileSync(join(tree, "test", file), text);
+    expect(await problemsOf(file)).toEqual([`BREAK: ${file}: (outside of its tests)`]);
+  });
 });

@@ -1,120 +1,78 @@
-/** A release's own tests of commands and of its manual: which they are, a tree in which they meet today's program, and what their results mean. */
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-} from "node:fs";
+/** A release's own tests of its manual and of commands on hosts: which they are, a tree in which they run today's program, and what their results mean. */
+import { chmodSync, cpSync, existsSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { attr, type XmlElement } from "../../lib/base/xml/node.ts";
 import { parseXml } from "../../lib/base/xml/parse.ts";
 import { DATA } from "../reference/data.ts";
-import { FOR_SOURCES } from "../suite/engine.ts";
 import { runJob, skipNotes } from "../suite/job.ts";
 import { COMPUTING_LIMIT_MS } from "../suite/limits.ts";
 import { ROOT } from "../suite/stages.ts";
-import { type Correction, MOVED_FILES } from "./corrections.ts";
+import type { Correction } from "./corrections.ts";
 
-/** What the release gives to the tree. It has none of the program, so no test can pass by using the release's. */
-const OF_RELEASE = ["test", "docs", "README.md", "CHANGELOG.md", "bunfig.toml"];
-const PROGRAM = ["agents", "cmd", "lib", "build.ts", "package.json", "tsconfig.json"];
-/** These stand in for the machine, and so must fit the inside of today's program. */
-const MACHINE = ["test/sim", "test/lib/support"];
+/** What the release gives to the tree. Its tests import agents/ and lib/ to enter lab hosts. Without cmd/ and build.ts, they cannot run or build its program. */
+const OF_RELEASE = [
+  "test",
+  "docs",
+  "agents",
+  "lib",
+  "README.md",
+  "CHANGELOG.md",
+  "bunfig.toml",
+  "package.json",
+  "tsconfig.json",
+];
 
-/** Fills an empty folder with the tests and pages of a release, and with today's sources and dist/ where they expect their own. */
+/** Fills an empty folder with the tests and pages of a release, and with today's dist/ where they expect their own. */
 export function layTree(release: string, tree: string): void {
-  const copy = (from: string, name: string): void => {
-    rmSync(join(tree, name), { recursive: true, force: true });
+  const copy = (from: string, name: string): void =>
     cpSync(join(from, name), join(tree, name), { recursive: true, verbatimSymlinks: true });
-  };
   // Some tests act as another user.
   chmodSync(tree, 0o755);
   for (const name of OF_RELEASE) copy(release, name);
-  for (const name of [...PROGRAM, ...MACHINE, "dist"]) copy(ROOT, name);
-  for (const [former, now] of Object.entries(MOVED_FILES))
-    symlinkSync(join(tree, now), join(tree, former));
-  symlinkSync(join(ROOT, "node_modules"), join(tree, "node_modules"));
-  // Its property tests are written for its own version of that library.
-  mkdirSync(join(tree, "test/node_modules"));
-  symlinkSync(join(release, "node_modules/fast-check"), join(tree, "test/node_modules/fast-check"));
-}
-
-export interface Part {
-  readonly name: string;
-  /** Below test/. */
-  readonly files: readonly string[];
-  readonly isOnHosts: boolean;
+  copy(ROOT, "dist");
+  symlinkSync(join(release, "node_modules"), join(tree, "node_modules"));
 }
 
 /** Tests on hosts whose subject is a command, although they read no page. */
 const OF_COMMANDS =
   /^e2e\/(compare|fencing-tools|ring-tools|terminal|trouble|walkthrough|web)\.|^long\/(adopt|apply|crm-.*|failover-changes|hasty-scripts|join|keepalived|maintain|puppet|standby)\./;
-/** These are about the checkout, not about the program. */
-const OF_CHECKOUT = /^cmd\/(demo|package|version)\.|^long\/contributing\./;
+/** This one is about the checkout, not about the program. */
+const OF_CHECKOUT = /^long\/contributing\./;
 /** These run the release before, which today's program need not work with. Today's suite has their successors. */
 const OF_FORMER_RELEASE = /^long\/(conversion|downgrade)\./;
 
 const transpiler = new Bun.Transpiler({ loader: "ts" });
 
-/** Returns whether a test imports a file, itself or through its helpers. @param file below test/ */
-function reaches(root: string, file: string, wanted: RegExp): boolean {
+/** Returns whether a test imports the helper that reads the manual, itself or through other helpers. @param file below test/ */
+function readsManual(root: string, file: string): boolean {
   const found = new Set([`test/${file}`]);
   for (const path of found) {
-    if (wanted.test(path)) return true;
     if (!/^test\/.*\.ts$/.test(path)) continue;
     for (const one of transpiler.scanImports(readFileSync(join(root, path)))) {
       if (one.path.startsWith(".")) found.add(join(dirname(path), one.path));
     }
   }
-  return false;
+  return found.has("test/e2e/manual.ts");
 }
 
-/** Returns the tests of a release that run commands in their own process, and those that type them on hosts. */
-export function partsOf(release: string): readonly Part[] {
-  const all = [...new Bun.Glob("{cmd,lib,e2e,long}/**/*.test.ts").scanSync(join(release, "test"))];
-  const {
-    hosts = [],
-    rehearse = [],
-    commands = [],
-  } = Object.groupBy(all.sort(), (file) => {
-    if (OF_CHECKOUT.test(file) || OF_FORMER_RELEASE.test(file)) return "none";
-    if (/^(e2e|long)\//.test(file)) {
-      const isTyped = OF_COMMANDS.test(file) || reaches(release, file, /^test\/e2e\/manual\.ts$/);
-      return isTyped ? "hosts" : "none";
-    }
-    if (!file.startsWith("cmd/") && !reaches(release, file, /^cmd\//)) return "none";
-    return /^lib\/features\/rehearse\//.test(file) ? "rehearse" : "commands";
-  });
-  return [
-    { name: "commands", files: commands, isOnHosts: false },
-    { name: "rehearsals", files: rehearse, isOnHosts: false },
-    ...hosts.map((file) => ({ name: `hosts: ${file}`, files: [file], isOnHosts: true })),
-  ];
+/** Returns the test files of a release that type its manual or its commands on hosts, below test/. */
+export function filesOf(release: string): readonly string[] {
+  return [...new Bun.Glob("{e2e,long}/**/*.test.ts").scanSync(join(release, "test"))]
+    .filter((file) => !OF_CHECKOUT.test(file) && !OF_FORMER_RELEASE.test(file))
+    .filter((file) => OF_COMMANDS.test(file) || readsManual(release, file))
+    .sort();
 }
 
-type Share = (parts: readonly Part[]) => readonly Part[];
+const SHARE_COUNT = 8;
 
-/** Divides the files of the parts whose name begins with `kind`. */
-function sharesOf(kind: string, count: number): readonly [string, Share][] {
-  return Array.from({ length: count }, (_, share) => [
-    count === 1 ? kind : `${kind} ${share + 1} of ${count}`,
-    (parts) => {
-      const own = parts.filter(({ name }) => name.startsWith(kind));
-      const files = own.flatMap((part) => part.files).filter((_, at) => at % count === share);
-      return own.map((part) => ({ ...part, files: part.files.filter((f) => files.includes(f)) }));
-    },
-  ]);
-}
-
-/** What runs side by side. The names are known before the release is built. */
-export const SHARES: Readonly<Record<string, Share>> = Object.fromEntries([
-  ...sharesOf("hosts", 8),
-  ...sharesOf("commands", 2),
-  ...sharesOf("rehearsals", 1),
-]);
+/** Each step takes its share of the files. The names are known before the release is built. */
+export const SHARES: Readonly<Record<string, (files: readonly string[]) => readonly string[]>> =
+  Object.fromEntries(
+    Array.from({ length: SHARE_COUNT }, (_, share) => [
+      `hosts ${share + 1} of ${SHARE_COUNT}`,
+      (files) => files.filter((_file, at) => at % SHARE_COUNT === share),
+    ]),
+  );
 
 export interface TestResult {
   readonly file: string;
@@ -139,36 +97,33 @@ function resultsIn(el: XmlElement, titles: readonly string[] = []): readonly Tes
 }
 
 /**
- * Runs a part in a tree. Returns its results and what it has to say about them.
- * @param folder a directory for this part alone, which is created
+ * Runs a test file in a tree. Returns its results and what it has to say about them.
+ * @param folder a directory for this run alone, which is created
+ * @param titles a pattern for the tests that run
  */
-export async function runPart(
+export async function runFile(
   tree: string,
-  { name, files, isOnHosts }: Part,
+  file: string,
   folder: string,
+  titles = ".",
 ): Promise<{ results: readonly TestResult[]; lines: readonly string[] }> {
   const [report, log] = [`${folder}/results.xml`, `${folder}/log`];
   const options = [
     `--timeout=${COMPUTING_LIMIT_MS}`,
+    `--test-name-pattern=${titles}`,
     "--reporter=junit",
     `--reporter-outfile=${report}`,
   ];
-  const paths = files.map((file) => `./test/${file}`);
-  const command = ["env", "-C", tree, "bun", "test", ...options, ...paths];
-  const env = { QUORATE_REFERENCE: DATA, MATRIX: "sample", ...(!isOnHosts && FOR_SOURCES) };
-  // Some tests of commands start real processes, and have real deadlines.
-  const job = { name, work: { command }, env };
+  const command = ["env", "-C", tree, "bun", "test", ...options, `./test/${file}`];
+  const env = { QUORATE_REFERENCE: DATA, MATRIX: "sample" };
+  const job = { name: file, work: { command }, env };
   const outcome = (await runJob(job, folder, { log }))!;
   const results = existsSync(report) ? resultsIn(parseXml(readFileSync(report, "utf8"))) : [];
   const output = readFileSync(log, "utf8");
-  const sections = output.split(/^(?=\S+\.test\.ts:$)/m);
-  const isBroken = (file: string): boolean =>
-    !results.some((one) => one.file === file) ||
-    sections.some((text) => text.includes(`test/${file}:\n`) && /^# Unhandled error/m.test(text));
   const isUnexplained = outcome.failed > 0 && !results.some(({ kind }) => kind === "failed");
-  const broken = isUnexplained && !files.some(isBroken) ? files : files.filter(isBroken);
+  const isBroken = results.length === 0 || isUnexplained || /^# Unhandled error/m.test(output);
   return {
-    results: [...results, ...broken.map((file) => ({ file, title: OUTSIDE, kind: "failed" }))],
+    results: isBroken ? [...results, { file, title: OUTSIDE, kind: "failed" }] : results,
     lines: outcome.failed > 0 ? outcome.lines : skipNotes(output),
   };
 }

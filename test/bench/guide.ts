@@ -21,8 +21,6 @@ interface Command {
   /** Takes its change back. */
   readonly undo?: string;
   readonly rounds?: number;
-  /** The latest release lacks it, or means something else by it. */
-  readonly isNew?: boolean;
   /** It reports findings with its exit code. */
   readonly mayFail?: boolean;
 }
@@ -53,7 +51,7 @@ const READING: readonly Command[] = [
     "quorate protocol",
     `quorate service set s0 --add ${EXTRA} --dry-run`,
   ].map((text) => ({ text })),
-  { text: "quorate status", isNew: true, mayFail: true },
+  { text: "quorate status", mayFail: true },
   { text: "quorate check", mayFail: true },
   { text: "quorate check standby", mayFail: true },
   { text: "crm_report --from 1h /tmp/report", undo: "rm -rf /tmp/report*", rounds: 1 },
@@ -74,9 +72,9 @@ const CHANGING: readonly Command[] = [
     text: `quorate service set s0 --add ${EXTRA}`,
     undo: `quorate service set s0 --remove ${EXTRA}`,
   },
-  { text: "quorate service stop s0", undo: "quorate service start s0", isNew: true },
-  { text: "quorate service restart s0", isNew: true },
-  { text: "quorate service move s0", isNew: true },
+  { text: "quorate service stop s0", undo: "quorate service start s0" },
+  { text: "quorate service restart s0" },
+  { text: "quorate service move s0" },
   { text: "quorate service test s0", rounds: 1 },
   { text: "quorate apply --yes /tmp/backup.crm" },
   { text: "quorate rekey", rounds: 1 },
@@ -123,14 +121,14 @@ async function once(lab: Lab, { text, undo, mayFail }: Command): Promise<number>
 async function compare(release: Lab, ours: Lab, command: Command): Promise<Measure> {
   const [before, now]: [number[], number[]] = [[], []];
   for (let round = 0; round < (command.rounds ?? 3); round++) {
-    if (!command.isNew) before.push(await once(release, command));
+    before.push(await once(release, command));
     now.push(await once(ours, command));
   }
   return {
     what: command.text,
     unit: "s",
     original: undefined,
-    release: command.isNew ? undefined : median(before),
+    release: median(before),
     ours: median(now),
     goal: GOAL,
   };

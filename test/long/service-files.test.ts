@@ -43,11 +43,12 @@ describe.skipIf(skip !== undefined)("a service of the latest release", () => {
 
   test("is one statement, and neither export changes anything", async () => {
     const files = [await must(OLD, "quorate export"), await must(NEW, "quorate export")];
-    expect(files[0]).toContain("primitive www-carrier");
-    expect(files[1]).toStartWith("service www address=10.1.0.200 stateless accept-split\n");
     for (const file of files) {
-      const { exit, text } = await lab.sh(NEW, "quorate apply --check -", file);
-      expect([exit, text.trim()]).toEqual([0, "Nothing differs."]);
+      expect(file).toStartWith("service www address=10.1.0.200 stateless accept-split\n");
+      for (const host of lab.hosts) {
+        const { exit, text } = await lab.sh(host, "quorate apply --check -", file);
+        expect([exit, text.trim()]).toEqual([0, "Nothing differs."]);
+      }
     }
   });
 

@@ -107,19 +107,7 @@ describe.skipIf(skip !== undefined)("a service's commands", () => {
       expect(await asAnna(words)).toMatchObject({ exit: 0 });
   });
 
-  test("under a controller of the latest release, the constraint of a lost host goes when it returns", async () => {
-    await begin("quorate service move www server6");
-    lab.verb("kill", "server8");
-    await must("server7", "rm /run/hold");
-    await lab.until("server6", "systemctl is-active slow", COMMAND_MS);
-    expect(await must("server7", "crm configure show")).toMatch(/cli-prefer.*date lt/s);
-    await boot("server8");
-    await lab.until("server7", `! ${LEFT_OVER}`);
-    expect(await lab.holders(VIRTUAL_ADDRESS)).toEqual(["server6"]);
-  });
-
-  test("after the upgrade, the others clean up for a lost host", async () => {
-    await upgrade("server6");
+  async function expectCleanupForLostHost(): Promise<void> {
     for (const words of ["move www server6", "restart www"]) {
       await begin(`quorate service ${words}`);
       lab.verb("kill", "server8");
@@ -127,5 +115,14 @@ describe.skipIf(skip !== undefined)("a service's commands", () => {
       await expectServing(["server6", "server7"]);
       await boot("server8");
     }
+  }
+
+  test("under a controller of the latest release, the others clean up for a lost host", async () => {
+    await expectCleanupForLostHost();
+  });
+
+  test("so they do after the upgrade", async () => {
+    await upgrade("server6");
+    await expectCleanupForLostHost();
   });
 });

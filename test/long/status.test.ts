@@ -63,7 +63,7 @@ describe.skipIf(skip !== undefined)("quorate status", () => {
 });
 
 test.skipIf(skip !== undefined || isReleaseMissing("the status beside the latest release"))(
-  "a manager that keeps nothing gives the same status",
+  "a manager of the latest release gives the same status, also from what it has kept",
   async () => {
     const folder = BINARY.replace(/\/[^/]+$/, "");
     const lab = Lab.openWith(

@@ -153,18 +153,20 @@ describe.skipIf(skip !== undefined)("the web UI's log, logins and times", () => 
     expect(unpacked.stdout.toString().match(/.*planted.*/g)).toBeNull();
   });
 
-  test("a search reaches rotated files of another host, and the latest release is said to be limited", async () => {
-    const line = (days: number, text: string) =>
-      `echo "$(date -d '-${days} days' '+%b %d %T') server7 pacemakerd [1] notice: ${text}"`;
-    await must(
-      `${line(9, "Requesting fencing of long ago")} | gzip > ${LOG}.2.gz
-      yes "$(${line(5, "filler")})" | head -n 200000 > ${LOG}.1`,
-      "server7",
-    );
+  test("a search reaches rotated files of other hosts, also of the latest release", async () => {
+    const line = (host: string, days: number, text: string) =>
+      `echo "$(date -d '-${days} days' '+%b %d %T') ${host} pacemakerd [1] notice: ${text}"`;
+    const others = ["server7", "server8"];
+    for (const host of others) {
+      await must(
+        `${line(host, 9, `Requesting fencing of long ago by ${host}`)} | gzip > ${LOG}.2.gz
+        yes "$(${line(host, 5, "filler")})" | head -n 200000 > ${LOG}.1`,
+        host,
+      );
+    }
     await page.goto("/log?text=requesting+fencing");
-    await rows("of long ago").waitFor();
-    await page.getByText("The log of server8 could not be searched completely").waitFor();
-    await page.getByText("sends only the last 32 kB").waitFor();
+    for (const host of others) await rows(`of long ago by ${host}`).waitFor();
+    expect(await page.getByText("could not be searched completely").count()).toBe(0);
     await shot("log-search");
     await page.getByLabel("Search").fill("filler");
     await rows("filler").nth(499).waitFor();

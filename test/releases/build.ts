@@ -1,5 +1,13 @@
 /** The releases. Tests that run the latest one beside today's program build it from this repository's history. */
-import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join, resolve } from "node:path";
 import { lockFile } from "../../lib/runtime/ffi/record-lock.ts";
 
@@ -81,3 +89,7 @@ export function releaseDirectory(commit: string): string {
 /** Returns the program of a release. The links with the names of the tools are beside it. */
 export const releaseProgram = (commit: string): string =>
   join(releaseDirectory(commit), "dist/quorate");
+
+/** Returns the version of a release, such as "0.7.0". */
+export const releaseVersion = (commit: string): string =>
+  JSON.parse(readFileSync(join(releaseDirectory(commit), "package.json"), "utf8")).version;

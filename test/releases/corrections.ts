@@ -26,4 +26,20 @@ export interface CorrectedFact extends Intended {
 export const CORRECTIONS: readonly Correction[] = [];
 
 /** The facts in the fixtures of the latest release that today's program may lack. */
-export const CORRECTED: readonly CorrectedFact[] = [];
+export const CORRECTED: readonly CorrectedFact[] = [
+  {
+    lost: /^quorate explain .* \| \[\]\.nodes\[\]( \| lost: verdict:object$|\.verdict\b)/,
+    reason: "It repeated `decision`, and is not in the manual.",
+    step: "a node's `verdict` in `quorate explain`",
+  },
+  {
+    lost: /^quorate explain .* \| \[\]\.nodes\[\]\.remedies\[\] \| lost:( (kind|action|constraint|other|away|lockedTo|more):\w+)+$/,
+    reason: "Of a remedy, the manual promises only `command` and `note`.",
+    step: "of a node's remedy in `quorate explain`",
+  },
+  {
+    lost: /^crm_ticket --constraints .* \| \. \| lost: output:string$/,
+    reason: "It repeated the other members as XML, and is not in the manual.",
+    step: "`output` of `crm_ticket --query-xml` or `--constraints`",
+  },
+];

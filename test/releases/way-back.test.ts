@@ -125,9 +125,7 @@ test.skipIf(isMissing)(
     );
     const files = [
       ...["", "vsftype: None", "rrp_mode: passiv", "unknown: 1"].map(totem),
-      ...["", `secauth: on\nkeyfile: ${folder}/key`, "rrp_mode: active"].map((one) =>
-        totem(`transport: udpu\n${one}`),
-      ),
+      ...["", "secauth: on", "rrp_mode: active"].map((one) => totem(`transport: udpu\n${one}`)),
       "totem {\nversion: 2\ntransport: udpu\ninterface {\nmember {\nmemberaddr: a\n}\n}\n}\n",
       totem("interface {\nbindnetaddr: 10.0.0.0\n}").replace("nodeid: 1", ""),
       ...["fd00::", "fe80::", "fe80::%eth0", "FE80::6%2"].map(
@@ -142,7 +140,8 @@ test.skipIf(isMissing)(
         "quorum {\n}\n",
         quorum.replace("}", "two_node: 1\n}"),
       ].map((more) => totem("") + more),
-    ];
+      // A file of corosync 1 or 2 encrypts by default, and is refused without its key.
+    ].map((text) => text.replace("version: 2\n", `$&keyfile: ${folder}/key\n`));
     const refused = files.map((text) => run(release, "corosync -t -c FILE", text).exit !== 0);
     expect(files.filter((text) => readConfig(text, "f").config === undefined)).toEqual([]);
     expect(files.map((text) => confObstacles(text, "f").length > 0)).toEqual(refused);

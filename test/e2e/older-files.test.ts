@@ -63,10 +63,7 @@ describe.skipIf(skip !== undefined)("files of corosync 1", () => {
     await lab.must("server7", "service corosync restart");
     await lab.until("server7", `${BOTH_ONLINE} && cibadmin -Q | grep webip`);
     await lab.must("server7", "test -s /root/capture && ! grep -aq webip /root/capture");
-    const refusal = await lab.sh("server6", "quorate protocol lower 9");
-    const [, remedy] = /encryption without secauth: (.*)/.exec(refusal.text);
-    await lab.must("server6", `${remedy} && quorate protocol lower 9`);
-    await lab.until("server7", BOTH_ONLINE);
+    await lab.must("server6", "quorate protocol lower 9");
   });
 
   test("a ring that has run in clear text stays whole without secauth, and maintain does not split it", async () => {

@@ -66,9 +66,12 @@ describe("the steps of a release", () => {
   );
 
   test("have each of the latest release's files once", () => {
-    const parts = Array.from({ length: 11 }, (_, at) => ({ name: `hosts: ${at}`, files: [at] }));
-    const filesIn = (some) => some.flatMap(({ files }) => files).sort();
-    expect(filesIn(Object.values(SHARES).flatMap((share) => share(parts)))).toEqual(filesIn(parts));
+    const files = [..."abcdefghijk"];
+    expect(
+      Object.values(SHARES)
+        .flatMap((share) => share(files))
+        .sort(),
+    ).toEqual(files);
   });
 
   test("are the same with --full, which has the tests of interoperation in full", () => {

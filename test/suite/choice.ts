@@ -33,7 +33,8 @@ export const comesFirst = (stage: Stage): boolean =>
   stage !== BUILD && stage.suite === "short" && stage.runsOn === undefined;
 
 /** These take long, and start early so that the run does not end with one of them alone. */
-const LONG_JOBS = /^simulation|^unit: (slow|tidy)|\be2e\/(upgrade.*|page|walkthrough|faults)\.test/;
+const LONG_JOBS =
+  /^simulation|^unit: (slow|tidy|with)|\be2e\/(upgrade.*|page|walkthrough|faults)\.test/;
 
 function rank({ stage, job }: ChosenJob): number {
   if (stage.command !== undefined) return 0;

@@ -39,11 +39,16 @@ test("a second event comes at rest, and after each step at which it is possible"
 });
 
 test("a search for the pairs with an event has it in either place", async () => {
-  const start = { ...startNamed("fenced"), events: /^(off7|boot7|restart)$/ };
-  const reach = { depth: 2, isAtRest: true, having: /^restart$/ };
+  const start = { ...startNamed("fenced"), events: /^(standby6|standby7|refresh)$/ };
+  const reach = { depth: 2, isAtRest: true, having: /^standby6$/ };
   const outcomes = await Array.fromAsync(search([start], SETUP, reach));
   const pairs = outcomes.filter(({ words }) => words.length === 2).map(({ words }) => words.join());
-  expect(pairs.sort()).toEqual(["off7,restart", "restart,off7", "restart,restart"]);
+  expect(pairs.sort()).toEqual([
+    "refresh,standby6",
+    "standby6,refresh",
+    "standby6,standby7",
+    "standby7,standby6",
+  ]);
 });
 
 test("the parts of a search have each case once", async () => {

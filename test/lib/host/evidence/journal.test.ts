@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { readHostLines } from "../../../../lib/features/web/backend/log-lines.ts";
+import { readEntry, timeOfEntry } from "../../../../lib/features/web/backend/log-lines.ts";
 import { journalText, readJournal } from "../../../../lib/host/evidence/journal.ts";
 import { zoneOffset } from "../../../../lib/runtime/zone.ts";
 
@@ -15,9 +15,9 @@ test("the text of journal entries is a log from which time, writer and severity 
     entry({ _COMM: "sh", MESSAGE: null }),
     '{"MESSAGE": "cut o',
   ].join("\n");
-  const text = journalText(readJournal(output));
+  const texts = readJournal(output).map((one) => journalText([one]));
   const second = "first\n    2027-01-01T00:00:00+0000 server7 corosync: second";
-  expect(readHostLines(text, { now: AT, offset: zoneOffset(AT / 1000) })).toEqual([
+  expect(texts.map((text) => readEntry(text, timeOfEntry(text, AT, zoneOffset)))).toEqual([
     { at: AT, severity: "error", source: "pacemakerd", text: "no quorum" },
     { at: AT, severity: "info", source: "sh", text: "red" },
     { at: AT, severity: "info", source: "sh", text: second },

@@ -8,6 +8,7 @@ import { allOnline, clusterOf } from "./cluster.ts";
 import { Lab, until, whyNot } from "./hosts.ts";
 import { processesIn, processOf } from "./machine.ts";
 import { whyNoWatchdogs } from "./rights.ts";
+import { retried } from "./wait.ts";
 
 const skip = whyNot();
 if (skip !== undefined) console.log(`skipped: power: ${skip}`);
@@ -154,11 +155,8 @@ describe.skipIf(skip !== undefined || !hasOriginals)("hosts with Debian's progra
 
   test("a host that loses power is fenced and boots again", async () => {
     // Until server7 is back, losing server8 would leave no quorum, and nobody could fence.
-    await until("server7 has joined", 30_000, async () =>
-      (await lab.sh("server7", "crm_mon -1")).stdout.includes("partition with quorum")
-        ? true
-        : undefined,
-    );
+    // It can be off again for a moment, if their controller has fenced it too.
+    await retried(30_000, () => lab.must("server7", "crm_mon -1 | grep 'partition with quorum'"));
     await allOnline(lab, "server6");
     lab.verb("kill", "server8");
     await logged(lab, /server\d reboot server8 power done/, 60_000);

@@ -290,7 +290,7 @@ export function schedulerInput(doc: CibDoc, facts: SchedulingFacts): SchedulerIn
   ]);
   // Nobody connects to hosts that have shut down, until they are back (wiring/connections/returning.ts).
   const stopped = [...hostsShutDown(copy), ...waitingConnections(copy, options)];
-  copy = withHeld(withoutUnreachedHistories(copy), [...unmanaged], facts);
+  copy = withHeld(withoutUnreachedHistories(copy, settings), [...unmanaged], facts);
   const cib = upgradedIfPossible(withMeta(copy, stopped, "target-role", "Stopped"));
   return { cib, leftAlone, hidden: kept };
 }

@@ -4,6 +4,7 @@ import { childById } from "../../../../base/xml/by-id.ts";
 import { attr, idOf, type XmlElement } from "../../../../base/xml/node.ts";
 import { isKnownDown, lastEntry } from "../../../status/activity.ts";
 import { OpStatus, parseOperation } from "../../../status/history.ts";
+import { hasOpenFailure } from "../../../status/open-failure.ts";
 import { isProbe } from "../../../status/results.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { topOf } from "../../../status/tree.ts";
@@ -13,15 +14,6 @@ export function isRunning(history: XmlElement | undefined): history is XmlElemen
   const last = history && lastEntry(history);
   const hasResult = last !== undefined && attr(last, "op-status") !== String(OpStatus.pending);
   return hasResult && !isKnownDown(history!);
-}
-
-/** Returns whether no operation has followed the last failure. A probe that has found the resource is none. */
-export function hasOpenFailure(history: XmlElement): boolean {
-  const entry = childById(history, `${idOf(history)}_last_failure_0`);
-  if (entry === undefined) return false;
-  const failure = parseOperation(entry);
-  const isFind = isProbe(failure) && [Exit.ok, Exit.promoted].some((rc) => rc === failure.rc);
-  return !isFind && failure.callId >= parseOperation(lastEntry(history)!).callId;
 }
 
 /**

@@ -14,6 +14,7 @@ import { isKnownDown, lastEntry, mayBePromoted } from "../../../status/activity.
 import { withNeeded } from "../../../status/dependencies.ts";
 import { parseOperation } from "../../../status/history.ts";
 import { blockableIn, hasOnFail } from "../../../status/left-alone.ts";
+import { hasOpenFailure } from "../../../status/open-failure.ts";
 import { isProbe } from "../../../status/results.ts";
 import type { ResourceState } from "../../../status/state.ts";
 import { leavesOf, topOf, withoutInstance } from "../../../status/tree.ts";
@@ -41,13 +42,7 @@ import {
 import type { Doubt } from "./doubt.ts";
 import { ExcusedProbes } from "./excused-probes.ts";
 import { FoundCopies, type FoundCopy } from "./found-copies.ts";
-import {
-  allowedCopies,
-  allowedPrimaries,
-  hasOpenFailure,
-  isFailing,
-  isRunning,
-} from "./running-copies.ts";
+import { allowedCopies, allowedPrimaries, isFailing, isRunning } from "./running-copies.ts";
 
 const mayUnmanage = memoized((configuration: XmlElement) =>
   ["is-managed", "maintenance"].some((name) => mentions(configuration, name)),

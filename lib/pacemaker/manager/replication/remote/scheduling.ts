@@ -14,6 +14,8 @@ import { lastEntry } from "../../../status/activity.ts";
 import { bundleOf } from "../../../status/bundles.ts";
 import { OpStatus } from "../../../status/history.ts";
 import { isConnection } from "../../../status/nodes.ts";
+import { openFailure } from "../../../status/open-failure.ts";
+import { defineOperation, OnFail, onFailOf } from "../../../status/operations.ts";
 import { allHistories, historiesOf, SERIAL } from "../../../status/unreached.ts";
 import { agentOf, isKnownDown, mayRun } from "../../members/activity.ts";
 import type { Options, Settings } from "../../values/settings.ts";
@@ -167,14 +169,29 @@ export function restingConnections(doc: CibDoc, settings: Settings): readonly st
     .filter((name) => settings.isInMaintenance(name));
 }
 
+/** Returns whether a history has a failure for which its node is to be fenced. */
+function demandsFencing(history: XmlElement, settings: Settings): boolean {
+  const failure = openFailure(history);
+  if (failure === undefined) return false;
+  const { task, intervalMs } = failure;
+  const { options } = settings.configured.status;
+  const primitive = settings.primitive(idOf(history));
+  if (primitive === undefined) return task === "stop" && options.fencingEnabled;
+  const { meta } = defineOperation(settings.surroundings, primitive, undefined, task, intervalMs);
+  return onFailOf(primitive, options, task, intervalMs, meta) === OnFail.fence;
+}
+
 /**
  * Returns the document without what the status shows of remote nodes that have no connection (status/unreached.ts): members could not
  * shut down any more. What may run there is held instead (decisions/doubts/out-of-reach.ts).
  */
-export function withoutUnreachedHistories(doc: CibDoc): CibDoc {
+export function withoutUnreachedHistories(doc: CibDoc, settings: Settings): CibDoc {
   const all = remoteStates(doc);
   if (all.length === 0) return doc;
-  const guests = unreachedGuests(doc);
+  // A guest that is fenced for a failure loses its connection first, and the next plan must go on with that.
+  const guests = unreachedGuests(doc).filter(
+    (state) => !historiesOf(state).some((history) => demandsFencing(history, settings)),
+  );
   const edit = (state: XmlElement): XmlElement => {
     if (!all.includes(state)) return state;
     const plain = withAttrs(state, { [SERIAL]: undefined });

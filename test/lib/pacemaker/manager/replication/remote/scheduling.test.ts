@@ -116,14 +116,14 @@ test.each([
 ])(
   "whether a guest is connected anew, without its history, if %s",
   (_, { lines, host, container = "vm", machine = "start=0", connection }, isAnew) => {
-    const { doc } = new Member(lines)
+    const { doc, settings } = new Member(lines)
       .remote("r", host, container)
       .history("a", machine, container)
       .history("a", connection, "r")
       .history("r", "start=0").context;
     expect([
       unreachedGuests(doc).map(idOf),
-      "db" in entriesOf(withoutUnreachedHistories(doc)),
+      "db" in entriesOf(withoutUnreachedHistories(doc, settings)),
     ]).toEqual([isAnew ? ["r"] : [], !isAnew]);
   },
 );
@@ -138,7 +138,9 @@ test.each([
   const ended = applyDisconnected(doc, "r", "a");
   expect(restingConnections(ended, settings)).toEqual(expected);
   expect(
-    [ended, withoutUnreachedHistories(ended)].map((one) => stateOf(one).connection_serial),
+    [ended, withoutUnreachedHistories(ended, settings)].map(
+      (one) => stateOf(one).connection_serial,
+    ),
   ).toEqual(["1", undefined]);
 });
 

@@ -102,12 +102,15 @@ export class AgentFailures {
       if (one.sim.name === host && !isUnderWay(one)) this.cleaned.add(one);
   }
 
-  /** A host that is cut off or paused may never hear of a clean-up, and stays stuck until it has forgotten its stop. */
+  /**
+   * A host that is cut off or paused may never hear of a clean-up. It stays stuck until a probe has taken the place of its stop: before
+   * that, the failed stop is the last that the others know of it.
+   */
   noteForgotten(): void {
     const isForgotten = ({ sim, resource }: Failure) => {
       const lrm = this.trial.world.view(sim)?.executor.lrm;
-      const entries = lrm && (historyIn(lrm, resource)?.children ?? []);
-      return entries?.every((entry) => attr(entry, "operation") !== "stop");
+      const entries = (lrm && historyIn(lrm, resource)?.children) ?? [];
+      return entries.length > 0 && entries.every((entry) => attr(entry, "operation") !== "stop");
     };
     this.stuck = this.stuck.filter((one) => !(this.cleaned.has(one) && isForgotten(one)));
   }

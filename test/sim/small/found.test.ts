@@ -115,4 +115,5 @@ test.each([
   ["fenced", "cut6to7 restart@10"],
   ["moved-by-hand-in-maintenance", "manage cut6 boot6 cut8 repair"],
   ["failing-promotion", "failmonitor cut7@817 repair@383 cut7@66"],
+  ["hanging-stop", "stop7 refresh off7@29"],
 ])("no judge objects to %s, %s", judged);

@@ -8,11 +8,14 @@ import { gateScenes } from "../package/scenes.ts";
 import { SHARES } from "../releases/own-tests.ts";
 import { FOR_SOURCES } from "./engine.ts";
 import { SEQUENCES, seededSteps, sequenceSteps, smallSteps } from "./seeded-steps.ts";
-import { engineOf, filesByStage, ROOT, STAGES, type Stage } from "./stages.ts";
+import { engineOf, filesByStage, ROOT, STAGES, type Stage, sharesOf } from "./stages.ts";
 import { commandStep, filesStep, type Step, scenesStep } from "./step.ts";
 
 /** The first seed above those of the suite. Never change it to make a step pass: fix the fault, or save it as a known failure. */
 const SEED = 10_000;
+
+/** Among how many steps a long stage is divided, so that the gate does not end with one core idle. */
+const PARTS = 4;
 
 const LONG_IN_GATE: readonly string[] = ["long/downgrade.test.ts", "long/guide.test.ts"];
 
@@ -69,9 +72,14 @@ function stageSteps(stage: Stage, files: readonly string[], isFull: boolean): re
     // Only the scheduler's cases are published.
     maySkip: stage.name === "reference cases",
   } as const;
-  if (!stage.measuresMemory) return [filesStep(stage.name, files, rest)];
-  return files.map((file) =>
-    filesStep(`${stage.name}: ${basename(file, ".test.ts")}`, [file], rest),
+  if (stage.measuresMemory)
+    return files.map((file) =>
+      filesStep(`${stage.name}: ${basename(file, ".test.ts")}`, [file], rest),
+    );
+  // The rows of the results have these names, so they must not depend on the number of cores.
+  const shares = sharesOf({ ...stage, parts: stage.parts === undefined ? 1 : PARTS }, files);
+  return shares.map((share) =>
+    filesStep(shares.length === 1 ? stage.name : share.name, share.files, rest),
   );
 }
 

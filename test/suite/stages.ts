@@ -20,7 +20,7 @@ export interface Stage {
   /** Of those files, it has only the ones with this in their text. */
   readonly text?: RegExp;
   /** Among how many jobs its files are divided, so that they run side by side. With `Infinity`, each file is a job. */
-  readonly parts?: number;
+  readonly parts?: number | undefined;
   /**
    * What its tests spend their time on, if not on a bit of everything. Those on `hosts` mostly wait, and real timers run for them. Those in
    * `memory` only compute, and take what the others leave of the processor.
@@ -62,7 +62,7 @@ const check = (name: string, ...command: readonly string[]): Stage => ({
 });
 
 /** Each process has to compile the daemons anew, which takes longer than most scenes do. So the files share processes. */
-const simulation = (name: string, suite: Stage["suite"], files: RegExp, parts = 1): Stage => ({
+const simulation = (name: string, suite: Stage["suite"], files: RegExp, parts?: number): Stage => ({
   name,
   suite,
   files,
@@ -265,7 +265,7 @@ interface Share {
   readonly files: readonly string[];
 }
 
-function sharesOf({ name, parts = 1 }: Stage, files: readonly string[]): readonly Share[] {
+export function sharesOf({ name, parts = 1 }: Stage, files: readonly string[]): readonly Share[] {
   const shares = [...Map.groupBy(files, (_, at) => at % parts).values()];
   return shares.map((share, at) => {
     const shared = shares.length === 1 ? name : `${name}: part ${at + 1} of ${shares.length}`;

@@ -117,3 +117,6 @@ test.each([
   ["failing-promotion", "failmonitor cut7@817 repair@383 cut7@66"],
   ["hanging-stop", "stop7 refresh off7@29"],
 ])("no judge objects to %s, %s", judged);
+
+test.failing("Managers that all restart during a split do not wait for the other side", () =>
+  judged("readme", "cut7 manager8@38 manager6@34"));
